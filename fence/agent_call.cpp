@@ -1,5 +1,7 @@
 #include "fence/agent_call.hpp"
 
+#include "heartbeat/core/settings/false_offs.hpp"
+
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -23,7 +25,8 @@ bool is_plug(std::string_view option) { return option == "plug" || option == "po
 void add_all(std::string& input, const std::vector<FenceOption>& options, bool plug_is_known) {
     for (const FenceOption& option : options) {
         const bool is_ours = is_plug(option.name) ? plug_is_known : is_reserved(option.name);
-        if (!is_ours) add(input, option.name, option.value);
+        // A secrets file can hold missing_as_off too, where no check of the cluster sees it.
+        if (!is_ours && !is_missing_as_off(option)) add(input, option.name, option.value);
     }
 }
 

@@ -164,11 +164,6 @@ class Check {
             error(name, "method `cycle` cannot confirm fencing",
                   "the machine is never seen to be off", "leave it out, or set onoff");
         }
-        if (name == "missing_as_off") {
-            complain(Severity::warning, name,
-                     "the agent reports off for a plug that it cannot find",
-                     "a misspelt plug would count as confirmed fencing", "leave it out");
-        }
         if (name == "delay" && option.value != "0") {
             complain(Severity::warning, name, "the agent waits before it switches",
                      "the delay counts against the device's timeout, and the cluster does not know "

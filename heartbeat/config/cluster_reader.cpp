@@ -6,9 +6,9 @@
 #include "heartbeat/config/known_keys.hpp"
 #include "heartbeat/config/recovery_table.hpp"
 #include "heartbeat/config/section.hpp"
-#include "heartbeat/config/split_outlets.hpp"
 #include "heartbeat/config/suggestion.hpp"
 #include "heartbeat/core/cluster/host_memory.hpp"
+#include "heartbeat/core/settings/false_offs.hpp"
 
 #include <algorithm>
 #include <charconv>
@@ -260,7 +260,7 @@ class ClusterReader {
     void check_relations() {
         const Complaints read = complaints_;
         std::vector<Problem> found = problems(config_.cluster);
-        for (Problem& problem : split_outlets(config_.cluster)) found.push_back(std::move(problem));
+        for (Problem& problem : false_offs(config_.cluster)) found.push_back(std::move(problem));
         for (const Problem& problem : found) {
             if (problem.severity == Severity::warning && has_error(read)) continue;
             if (follows(problem, read)) continue;

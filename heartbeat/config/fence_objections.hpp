@@ -1,7 +1,7 @@
 // Finds the devices whose "off" would not prove that a given node is off. Pure.
 //
 // These are no rules of the ledger or of cluster.toml, so an agreed configuration with such a
-// device still loads. `inquest config push` warns of the device, and inquestd never asks it.
+// device still loads. `inquest config push` refuses a new one, and inquestd never asks it.
 #pragma once
 
 #include "heartbeat/core/cluster/cluster_state.hpp"

@@ -5,7 +5,9 @@
 #include "heartbeat/config/node_document.hpp"
 #include "heartbeat/config/node_reader.hpp"
 #include "heartbeat/config/truncation.hpp"
+#include "heartbeat/core/settings/false_offs.hpp"
 
+#include <algorithm>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -67,6 +69,28 @@ tl::expected<HostConfig, Complaints> judged_alone(const std::optional<Value>& do
     return judged(std::move(config), std::move(complaints));
 }
 
+/// A script may append its own [recovery] to the output of `config show`, which has one too. The
+/// earlier table becomes empty lines.
+std::string with_last_recovery_table(std::string text) {
+    constexpr std::string_view header = "\n[recovery]\n";
+    const std::size_t first = text.find(header);
+    if (first == text.rfind(header)) return text;
+    const std::size_t end = std::min(text.find("\n[", first + 1), text.find("\n#", first + 1));
+    const std::string_view table = std::string_view(text).substr(first, end - first);
+    const auto lines = static_cast<std::size_t>(std::ranges::count(table, '\n'));
+    return text.replace(first, end - first, lines, '\n');
+}
+
+tl::expected<HostConfig, Complaints> without_false_offs(HostConfig config) {
+    Complaints complaints = std::move(config.warnings);
+    const std::vector<Problem> refused = false_offs(config.cluster);
+    for (Complaint& complaint : complaints) {
+        if (std::ranges::count(refused, complaint.what, &Problem::what) > 0)
+            complaint.severity = Severity::error;
+    }
+    return judged(std::move(config), std::move(complaints));
+}
+
 }  // namespace
 
 tl::expected<HostConfig, Complaints> read(const Texts& texts) {
@@ -90,11 +114,12 @@ tl::expected<HostConfig, Complaints> read_cluster_alone(const Text& cluster) {
 }
 
 tl::expected<HostConfig, Complaints> read_pushed(const Text& cluster, const std::string& agreed) {
-    if (!cluster || !is_truncated(*cluster)) return read_cluster_alone(cluster);
-    const auto document = completed_document(*cluster, agreed);
+    const Text text = cluster.map(with_last_recovery_table);
+    if (!text || !is_truncated(*text)) return read_cluster_alone(text).and_then(without_false_offs);
+    const auto document = completed_document(*text, agreed);
     if (!document)
         return tl::unexpected(Complaints{syntax_complaint("cluster.toml", document.error())});
-    return judged_alone(*document, {});
+    return judged_alone(*document, {}).and_then(without_false_offs);
 }
 
 }  // namespace inquest::config

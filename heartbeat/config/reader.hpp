@@ -29,7 +29,7 @@ tl::expected<HostConfig, Complaints> read(const Texts& texts);
 tl::expected<HostConfig, Complaints> read_cluster_alone(const Text& cluster);
 
 /// The same for a file to push. If it is truncated, `agreed` supplies what it lacks
-/// (truncation.hpp).
+/// (truncation.hpp). The settings of core/settings/false_offs.hpp are errors here.
 tl::expected<HostConfig, Complaints> read_pushed(const Text& cluster, const std::string& agreed);
 
 }  // namespace inquest::config

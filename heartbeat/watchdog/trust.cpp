@@ -1,6 +1,7 @@
 #include "heartbeat/watchdog/trust.hpp"
 
 #include "heartbeat/files/reading.hpp"
+#include "heartbeat/watchdog/board.hpp"
 #include "heartbeat/watchdog/drivers.hpp"
 
 #include <fmt/format.h>
@@ -58,12 +59,18 @@ std::optional<std::string> why_no_reset_is_certain(const std::filesystem::path& 
 }
 
 std::optional<std::string> doubt_about(WatchdogKind kind, const std::filesystem::path& root) {
-    switch (kind) {
-        case WatchdogKind::software: return "softdog depends on the kernel that it must reset";
-        case WatchdogKind::shared: return "watchdog-mux times its clients by the wall clock";
-        case WatchdogKind::hardware: break;
-    }
+    if (is_softdog(kind, root)) return "softdog depends on the kernel that it must reset";
+    if (kind == WatchdogKind::shared) return "watchdog-mux times its clients by the wall clock";
     return why_no_reset_is_certain(root);
+}
+
+bool is_softdog(WatchdogKind kind, const std::filesystem::path& root) {
+    return kind == WatchdogKind::software ||
+           (kind == WatchdogKind::shared && driver_of_mux(root) == softdog_identity);
+}
+
+bool overrules_doubt(std::string_view trusted_because, Level level) {
+    return !trusted_because.empty() && (level < 5 || trusted_because != former_default_reason);
 }
 
 bool can_be_paused(const std::filesystem::path& root) { return why_pausable(root).has_value(); }
@@ -76,7 +83,7 @@ WatchdogKind expected_kind(const config::WatchdogConfig& watchdog) {
 
 Trusted expected_trust(const config::WatchdogConfig& watchdog, const std::filesystem::path& root) {
     const bool is_trusted =
-        !watchdog.trusted_because.empty() || !doubt_about(expected_kind(watchdog), root);
+        overrules_doubt(watchdog.trusted_because) || !doubt_about(expected_kind(watchdog), root);
     return is_trusted ? Trusted::yes : Trusted::no;
 }
 

@@ -8,6 +8,7 @@
 #include <filesystem>
 #include <optional>
 #include <string>
+#include <string_view>
 
 namespace inquest::watchdog {
 
@@ -17,6 +18,16 @@ std::optional<std::string> why_no_reset_is_certain(const std::filesystem::path& 
 
 /// The same for a watchdog of this kind on this machine. `trusted_because` overrules it.
 std::optional<std::string> doubt_about(WatchdogKind kind, const std::filesystem::path& root = "/");
+
+/// With or without watchdog-mux. Its timer is an interrupt of one processor. If that one hangs with
+/// its interrupts off, the timer never fires, and the guests write on from the other processors.
+bool is_softdog(WatchdogKind kind, const std::filesystem::path& root = "/");
+
+/// The wizard of release 0.5 wrote this `trusted_because` by default, so it is no person's reason.
+inline constexpr std::string_view former_default_reason =
+    "accepted in inquest setup; Proxmox VE's HA relies on it too";
+
+bool overrules_doubt(std::string_view trusted_because, Level level = supported_level);
 
 /// True for a virtual machine, and for one that may be.
 bool can_be_paused(const std::filesystem::path& root = "/");

@@ -10,11 +10,8 @@
       lan-a: "{{ lan_a }}"
       lan-b: "{{ lan_b }}"
     inquest_answers:
-      # If both cards share a switch, replace `fate` by `one_switch: true` and `long_lease: true`.
+      # If both cards share a switch, replace `fate` by `one_switch: true`.
       fate: {lan-a: sw-a, lan-b: sw-b}
-      forbid_sleep: true
-      recover_network: true
-      mend_bonds: true
       bmc:
         address: "{{ bmc_address }}"
         user: "{{ bmc_user }}"

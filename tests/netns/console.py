@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 import socket
 import time
+from collections.abc import Callable
 
 from shell import LabError
 
@@ -41,10 +42,12 @@ class Line:
 
 
 def answer_wizard(
-    line: Line, answers: dict[str, str | list[str]], end: str, seconds: float = PATIENCE
+    line: Line, answers: dict[str, str | list[str]], end: str, seconds: float = PATIENCE,
+    otherwise: Callable[[str], str] = lambda text: "",
 ) -> str:
     """Returns the screen up to `end`. `answers` has them by a part of their question, a list for
-    one that comes again; each must be used. Every other question gets Enter."""
+    one that comes again; each must be used. `otherwise` answers each other question from the text
+    that ends with it, by default with Enter."""
     left = {part: [one] if isinstance(one, str) else list(one) for part, one in answers.items()}
     screen = ""
     for _ in range(QUESTIONS_MAX):
@@ -55,7 +58,7 @@ def answer_wizard(
                 raise LabError(f"the wizard has not asked for {unasked}:\n{screen}")
             return screen
         fitting = (left[part] for part in left if part in found["question"] and left[part])
-        line.send(next(fitting, [""]).pop(0))
+        line.send(next(fitting, [otherwise(found.string[:found.end()])]).pop(0))
     raise LabError(f"the wizard does not end:\n{screen}")
 
 

@@ -138,6 +138,10 @@ class Lab:
             *plan.fated(first),
             *plan.device(),
         )
+        # A test that needs a remedy turns it on, so that no other finds its fault mended.
+        shown = self.must(first, "inquest", "config", "show").out
+        if "[recovery]" in shown:
+            self.must(first, "inquest", "config", "push", "/dev/stdin", text=shown + "[recovery]\n")
         for node in others[:JOINED_ALONE]:
             self.join(first, node)
         each(others[JOINED_ALONE:], lambda node: self.join(first, node))

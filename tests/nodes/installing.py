@@ -58,6 +58,8 @@ def initialise(node: Node, timeout: int, **others: str) -> None:
     """`timeout`: the seconds to which inquestd will set the watchdog. The slow timing makes that
     20; a scene that waits for a reset, or for none, chooses a time that suits its wait."""
     node.must(f"inquest init --no-start --cluster nodes --node {node.name} {addresses(node)}")
+    # A fenced node stays off until its test powers it on.
+    node.must("sed -i /^power_on/d /etc/inquest/cluster.toml")
     start(node)
     eventually(lambda: node.ask("status")["coordinator"], "it is a cluster of one")
     timing = SLOW_TIMING | {"watchdog": f"{2 * timeout + 1}s"} | others

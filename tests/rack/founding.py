@@ -97,6 +97,8 @@ def found(
     first, *others = nodes
     named = [first, *fated(paths(first))]
     rack.must(first, *"inquest init --no-start --cluster rack --node".split(), *named)
+    # A test that needs a remedy turns it on.
+    rack.must(first, "sed", "-i", "/^.recovery.$/,/^$/d", "/etc/inquest/cluster.toml")
     begin_node(rack, first, node_toml)
     eventually(lambda: status(rack, first)["coordinator"], f"{first} is a cluster of one")
     # The limits come first, so that a busy machine finds no peer lost.

@@ -215,9 +215,11 @@ void describe_settings(CLI::App& app, Command& command) {
         app, command, "arm", Verb::arm, "enable fencing and automatic failover",
         "A new cluster only observes. An armed cluster condemns a node that is silent for\n"
         "condemn_after: it stops renewing the node's lease and powers it off through its fence\n"
-        "devices in cluster.toml. Refuses if a fence device is known to fail from this node.");
+        "devices in cluster.toml. Refuses if a fence device is known to fail from this node, or "
+        "if\n"
+        "a reboot of the only switch would outlast the lease.");
     arm->add_flag("--force,--anyway", command.life.anyway,
-                  "arm even if a fence device is not ready");
+                  "arm despite a fence device that is not ready, or a single switch");
     add_timeout(arm, typed);
     add_timeout(
         add_verb(
@@ -236,7 +238,8 @@ void describe_settings(CLI::App& app, Command& command) {
         "them\n"
         "back. Once its VMs have left, the node may be powered off at any time.\n"
         "At a terminal it asks before it restarts a VM, and when the cluster needs the node's "
-        "vote.");
+        "vote.\n"
+        "In a script it restarts a VM only with --restart.");
     maintenance->add_flag("--keep-vms", typed.keep_vms,
                           "leave guarded VMs where they are; they are not recovered");
     maintenance

@@ -70,8 +70,8 @@ bool depends_on_bmc(const FenceTopology& plan, std::span<const FenceDevice> devi
 }
 
 bool is_trusted_after_reboot(const config::HostConfig& host, const api::Status& status) {
-    return host.watchdog && !host.watchdog->trusted_because.empty() && status.watchdog.open &&
-           trust_in(status.terms) == Trusted::no;
+    return host.watchdog && watchdog::overrules_doubt(host.watchdog->trusted_because) &&
+           status.watchdog.open && trust_in(status.terms) == Trusted::no;
 }
 
 api::Checks bmc_loss_warnings(const config::HostConfig& host, const api::Status& status) {
@@ -91,9 +91,10 @@ api::Checks bmc_loss_warnings(const config::HostConfig& host, const api::Status&
                                      "its watchdog is not trusted yet",
                                      watchdog::reboot_for_trust));
     if (!untrusted.empty())
-        warnings.push_back(stay_down(untrusted, "its watchdog is not trusted",
-                                     "trust it there with `inquest setup` and a reboot, or add a "
-                                     "switched power strip as a level"));
+        warnings.push_back(
+            stay_down(untrusted, "its watchdog is not trusted",
+                      "choose the board's watchdog with `inquest setup` and a reboot, or add a "
+                      "switched power strip as a level"));
     if (!without_level.empty())
         warnings.push_back(stay_down(
             without_level, "no fencing level works without the BMC",

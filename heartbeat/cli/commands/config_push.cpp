@@ -89,10 +89,7 @@ Complaints device_complaints(const Command& command, config::HostConfig wanted,
     for (const MemberConfig& member : wanted.cluster.members) {
         if (member.name == text_of(*here, "node")) wanted.self = member.id;
     }
-    // Release 0.1 pushed the devices that inquestd now skips. `inquest setup` relies on a refusal.
-    Complaints all =
-        fence_complaints(wanted, command.etc,
-                         command.life.guided ? config::Severity::error : config::Severity::warning);
+    Complaints all = fence_complaints(wanted, command.etc, config::Severity::error);
     // The fault of one device must not block the repair of another.
     for (Complaint& complaint : all) {
         if (!is_touched(complaint.what.substr(0, complaint.what.find(':')), changes))

@@ -11,6 +11,7 @@
 #include "heartbeat/cli/client/conversation.hpp"
 #include "heartbeat/cli/commands/life.hpp"
 #include "heartbeat/config/agreed.hpp"
+#include "heartbeat/config/defaults.hpp"
 #include "heartbeat/config/files.hpp"
 #include "heartbeat/wire/bus/agreed_keys.hpp"
 #include "heartbeat/wire/bytes/binary_text.hpp"
@@ -29,6 +30,8 @@ ClusterState founded(const Command& command, const std::vector<PlacedAddress>& a
     ClusterState state{.name = typed.cluster, .uuid = uuid, .generation = 1};
     state.timing = typed.profile == "fast" ? Timing::fast() : Timing::founding();
     state.overcommit_percent = 0;
+    // The wizard proposes the same policy, and sets it from the answers.
+    if (!typed.guided) state.recovery = config::default_recovery();
     AgreedMember first{.id = MemberId(1),
                        .name = typed.name,
                        .role = from_word<Role>(typed.role).value(),

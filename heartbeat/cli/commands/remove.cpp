@@ -69,6 +69,15 @@ std::optional<wire::ErrorReply> in_the_way(const Command& command, const std::st
         wire::Exit::failed};
 }
 
+std::optional<wire::ErrorReply> unless_switched_off(const std::string& node,
+                                                    const std::string& what) {
+    if (can_ask() && may_go_on("Is " + node + " switched off?")) return std::nullopt;
+    return wire::ErrorReply{{what, "it may still run VMs",
+                             "switch it off, and confirm that with `inquest confirm-off " + node +
+                                 "`, or with this command at a terminal"},
+                            wire::Exit::failed};
+}
+
 /// Below level 4 the cluster does not renew the storage cut of a removed node, and a new node with
 /// the same addresses lifts it.
 std::optional<wire::ErrorReply> ask_about_storage_cut(const Command& command,
@@ -85,9 +94,7 @@ std::optional<wire::ErrorReply> ask_about_storage_cut(const Command& command,
     say("warning: " + node +
         " is only cut off from its storage, and may still run VMs. The cut does not outlast its "
         "removal: switch that machine off, or it may corrupt their disks\n");
-    if (may_go_on("Is " + node + " switched off?")) return std::nullopt;
-    return wire::ErrorReply{{what, "it may still run VMs", "switch it off, and remove it then"},
-                            wire::Exit::failed};
+    return unless_switched_off(node, what);
 }
 
 /// Nothing fences a removed node.
@@ -102,9 +109,7 @@ std::optional<wire::ErrorReply> ask_about_false_fence(const Or<ClusterState>& st
     for (const Contradiction& known : member->contradictions) {
         if (!known.vms.empty()) say("warning: " + disks_to_check(*state, known) + "\n");
     }
-    if (may_go_on("Is " + node + " switched off?")) return std::nullopt;
-    return wire::ErrorReply{{what, "it may still run VMs", "switch it off, and remove it then"},
-                            wire::Exit::failed};
+    return unless_switched_off(node, what);
 }
 
 void tell_of_vm_rules(const Or<ClusterState>& before, const std::string& node) {

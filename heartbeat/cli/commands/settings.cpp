@@ -11,12 +11,12 @@
 #include "heartbeat/cli/commands/bmc_loss.hpp"
 #include "heartbeat/cli/commands/fence_retry.hpp"
 #include "heartbeat/cli/commands/life.hpp"
+#include "heartbeat/cli/commands/one_switch.hpp"
 #include "heartbeat/cli/commands/vm_drain.hpp"
 #include "heartbeat/cli/text/fence_status_text.hpp"
 #include "heartbeat/cli/text/forecast_text.hpp"
 #include "heartbeat/cli/text/move_text.hpp"
 #include "heartbeat/cli/text/status_text.hpp"
-#include "heartbeat/config/fence_objections.hpp"
 #include "heartbeat/config/files.hpp"
 #include "heartbeat/core/cluster/contradiction_rules.hpp"
 #include "heartbeat/files/own_file.hpp"
@@ -41,25 +41,20 @@ wire::Exit report(const Command& command, const Or<Agreed>& agreed, const std::s
     return wire::Exit::healthy;
 }
 
-/// inquestd skips such a device, so the node is fenced as if it had none.
+/// The cluster skips such a device, so the node is fenced as if it had none.
 bool is_skipped(const ClusterState& state, const api::FenceProbe& readiness) {
     const AgreedMember* node = state.member(readiness.node);
-    if (node != nullptr && contradiction_of(*node, readiness.device)) return true;
-    return node != nullptr &&
-           std::any_of(state.devices.begin(), state.devices.end(), [&](const FenceDevice& device) {
-               return device.name == readiness.device &&
-                      config::config_error_of(device, node->id, state).has_value();
-           });
+    return node != nullptr && contradiction_of(*node, readiness.device);
 }
 
 /// The first device that is known to fail; nothing if there is none. A skipped device only causes a
-/// warning, because release 0.1 armed with it. So does a slow one, in `fence_warnings`.
-std::optional<std::string> unfenceable(const Or<ClusterState>& state, const api::Status& status) {
+/// warning. So does a slow one, in `fence_warnings`.
+std::optional<std::string> unfenceable(const ClusterState& state, const api::Status& status) {
     for (const api::FenceProbe& one : status.fence) {
         if (one.ready != false || one.slow == true) continue;
         std::string why = one.device + " could not switch " + one.node + " off, asked from " +
                           one.from + ": " + one.why;
-        if (!state || !is_skipped(*state, one)) return why;
+        if (!is_skipped(state, one)) return why;
         say("warning: " + why + "\n");
     }
     return std::nullopt;
@@ -163,22 +158,25 @@ wire::Exit run_armed(const Command& command) {
     if (command.verb == Verb::arm) {
         if (const auto behind = catch_up(command, what, waiting)) return refused(*behind);
         const Or<ClusterState> cluster = agreed_state(command);
+        if (!cluster) return refused(cluster.error());
+        // The wizard has asked a person, or has stopped.
+        const bool is_accepted =
+            command.life.anyway || command.life.guided || cluster->armed == Armed::yes;
+        if (!is_accepted && is_stopped_by_switch_reboot(*cluster))
+            return refused("the cluster is not armed", switch_reboot_harm, switch_reboot_remedy);
         const auto status = status_after_retry(command, [&](const api::FenceProbe& probe) {
-            return !command.life.anyway && probe.slow != true &&
-                   !(cluster && is_skipped(*cluster, probe));
+            return !command.life.anyway && probe.slow != true && !is_skipped(*cluster, probe);
         });
         waiting.renew();
         if (!status) return refused(status.error());
-        if (const auto why = unfenceable(cluster, *status); why && !command.life.anyway)
+        if (const auto why = unfenceable(*cluster, *status); why && !command.life.anyway)
             return refused("the cluster is not armed", *why,
                            "fix that, see `inquest fence status`, or run `inquest arm --force`");
         say(warnings_text(screen_here(), *status));
         for (const api::Warning& warning : status->fence_warnings)
             say(paragraph("warning: ", warning.what + "; " + warning.remedy, screen_here().width));
-        if (cluster) {
-            for (const api::Check& one : false_power_offs(*status, cluster->devices))
-                say(paragraph("warning: ", one.what + "; " + one.remedy, screen_here().width));
-        }
+        for (const api::Check& one : false_power_offs(*status, cluster->devices))
+            say(paragraph("warning: ", one.what + "; " + one.remedy, screen_here().width));
         if (status->fence.empty())
             say("Note: there is no fence device, so only a trusted watchdog or a person proves a "
                 "lost node off.\n");

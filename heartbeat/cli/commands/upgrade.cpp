@@ -10,6 +10,7 @@
 #include "heartbeat/cli/client/catching_up.hpp"
 #include "heartbeat/cli/commands/life.hpp"
 #include "heartbeat/cli/commands/upgrade_all.hpp"
+#include "heartbeat/cli/commands/upgrade_notice.hpp"
 #include "heartbeat/cli/commands/vm_drain.hpp"
 #include "heartbeat/cli/text/versions.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
@@ -271,6 +272,7 @@ wire::Exit run_upgrade(const Command& command) {
     const auto status =
         ledger(command).and_then([&](const Json&) { return ask<api::Status>(command); });
     if (!status) return refused(status.error());
+    say_upgrade_notices(command);
     if (command.all_nodes) return upgrade_all_nodes(command, *status);
     // A lost ssh connection must not stop dpkg, or leave half of the daemons restarted.
     for (const int signal : {SIGHUP, SIGPIPE}) std::signal(signal, SIG_IGN);

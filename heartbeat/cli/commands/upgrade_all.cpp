@@ -2,6 +2,7 @@
 
 #include "heartbeat/api/vms.hpp"
 #include "heartbeat/cli/client/asking.hpp"
+#include "heartbeat/cli/client/confirming.hpp"
 #include "heartbeat/cli/client/waiting.hpp"
 #include "heartbeat/cli/remote/members.hpp"
 #include "heartbeat/cli/remote/upload.hpp"
@@ -10,6 +11,7 @@
 #include "heartbeat/cli/text/vm_text.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
 #include "heartbeat/files/reading.hpp"
+#include "vmguard/proxmox/config/guest_kind.hpp"
 
 #include <fmt/format.h>
 
@@ -152,12 +154,25 @@ class RollingUpgrade {
              "first"}};
     }
 
+    /// In a script, the command of 0.5 restarts a VM unless it gets --live. With that it would move
+    /// no container.
+    bool needs_live_flag(const remote::Host& host) const {
+        if (before_.level != 4 || command_.vm.restart || can_ask()) return false;
+        const Or<Json> plan = ask(command_, {.verb = wire::Verb::drain, .node = host.name});
+        return !plan ||
+               std::ranges::none_of(moves_of(list_of(*plan, "drain")), [](const Move& move) {
+                   return move.restart_reason.ends_with(proxmox::container_kind.restart_reason);
+               });
+    }
+
     wire::Exit give_turn(const remote::Host& host) const {
         const Or<remote::Upload> upload = host.is_local ? remote::Upload{.files = command_.packages}
                                                         : remote::upload_packages(host, contents_);
         if (!upload) return refused(upload.error());
+        Command turn = command_;
+        turn.vm.live = turn.vm.live || needs_live_flag(host);
         const remote::Words words =
-            remote::inquest_words(host, command_, turn_arguments(command_, upload->files));
+            remote::inquest_words(host, command_, turn_arguments(turn, upload->files));
         const auto exit = remote::run_attached(host, words, STDERR_FILENO);
         // A turn outlasts its connection, and then still needs the files.
         if (!exit) return refused(exit.error().refusal);

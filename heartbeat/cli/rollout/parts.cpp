@@ -157,10 +157,6 @@ void check_again(const Session& session) {
 void stop_if_worse_than_planned(const Session& session) {
     const char* const remedy = "correct that, or accept it with `inquest arm`";
     const ClusterState state = session.state();
-    if (session.will_confirm("long_lease") && state.timing.lease < setup::switch_reboot_lease)
-        setup::stop(
-            "the lease stays short, so a reboot of the only switch would stop all guarded VMs",
-            remedy);
     for (const AgreedMember& member : state.members) {
         if (has_expired_invitation(member, std::time(nullptr)))
             setup::stop("the invitation of " + member.name + " has expired",

@@ -2,6 +2,7 @@
 
 #include "heartbeat/cli/rollout/plan_paths.hpp"
 #include "heartbeat/cli/setup/lease_choice.hpp"
+#include "heartbeat/config/defaults.hpp"
 #include "heartbeat/core/cluster/service_options.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
 
@@ -49,10 +50,14 @@ class OptionList {
         all.push_back(std::move(option));
     }
 
-    void add_setting(const Option& option) { add(option, option.was_on || plan_.is_first_setup()); }
+    bool is_default(const Option& option) const {
+        return plan_.is_first_setup() && config::is_proposed(option.key);
+    }
+
+    void add_setting(const Option& option) { add(option, option.was_on || is_default(option)); }
 
     /// What one node has set up is proposed for the new ones too.
-    void add_feature(Option option, bool is_advised = true) {
+    void add_feature(Option option, bool suits_hosts = true) {
         std::set<bool> found;
         for (const PlannedNode& node : plan_.nodes) {
             if (node.facts.features.contains(option.key))
@@ -67,7 +72,7 @@ class OptionList {
             if (differs && !plan_.is_unfinished(node) && !plan_.choices.contains(option.key))
                 option.left_out.push_back(node.name());
         }
-        add(std::move(option), found.contains(true) || (is_advised && plan_.is_first_setup()));
+        add(option, found.contains(true) || (suits_hosts && is_default(option)));
     }
 
     void add_fencing() {
@@ -78,8 +83,8 @@ class OptionList {
             add_feature(
                 {"ceph_timers", Topic::fencing, "shorten Ceph's timers",
                  "All guests on Ceph pause when a node is lost. Shorter timers end that sooner, "
-                 "but an overloaded Ceph may repeat its elections. See docs/reference/storage.md."},
-                /*is_advised=*/false);
+                 "but an overloaded Ceph may repeat its elections. See "
+                 "docs/reference/storage.md."});
         if (has_level(3)) add_panics();
     }
 
@@ -111,12 +116,13 @@ class OptionList {
             return needs_it(node.facts.watchdog);
         };
         if (std::ranges::any_of(plan_.nodes, needs_it, &PlannedNode::watchdog))
-            add(option, std::ranges::none_of(plan_.nodes, was_denied));
+            add(option,
+                config::is_proposed(option.key) && std::ranges::none_of(plan_.nodes, was_denied));
     }
 
     void add_watchdogs() {
         add_trust({"trust_watchdog", Topic::watchdogs,
-                   "trust the mux like Proxmox's HA (a late reset may run a VM twice)",
+                   "trust the mux (a late reset may run a VM twice)",
                    "With a trusted watchdog, VMs fail over even if no BMC answers. But "
                    "watchdog-mux resets late if the clock is set back, or if the host freezes "
                    "and resumes."});
@@ -168,8 +174,8 @@ class OptionList {
                  "All guarded VMs stop if the only switch is away for longer than the lease. But "
                  "after a power cut, a VM that is not on Ceph waits that long."});
         if (suits_short_lease())
-            add({"short_lease", Topic::watchdogs, "shorten the lease", setup::short_lease_terms},
-                /*is_proposed=*/false);
+            add_setting(
+                {"short_lease", Topic::watchdogs, "shorten the lease", setup::short_lease_terms});
     }
 
     /// With watchdog-mux a reset takes minutes. A short lease would save only seconds of that, and
@@ -222,7 +228,7 @@ Timing timing_of(const Plan& plan) {
     Timing timing = plan.state.founded() ? plan.state.timing : Timing::founding();
     if (is_on(plan, "timing")) timing = setup::slow_timing;
     if (is_on(plan, "short_lease")) timing = setup::short_lease_timing;
-    if (is_on(plan, "long_lease")) timing.lease = setup::switch_reboot_lease;
+    if (is_on(plan, "long_lease")) timing.lease = switch_reboot_lease;
     return timing;
 }
 
@@ -237,8 +243,8 @@ std::string arming_gap(const Plan& plan) {
             return node.name() + " has no fence device";
     }
     if (members < 3) return "two nodes need a witness, which `inquest setup --this-node` invites";
-    if (has_one_switch(plan) && timing_of(plan).lease < setup::switch_reboot_lease)
-        return "a reboot of the only switch would stop all guarded VMs";
+    if (has_one_switch(plan) && timing_of(plan).lease < switch_reboot_lease)
+        return switch_reboot_harm;
     return "";
 }
 

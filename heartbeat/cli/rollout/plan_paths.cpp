@@ -138,7 +138,7 @@ void share_one_switch(Plan& plan) {
 bool has_one_switch(const Plan& plan) {
     std::set<std::string> fates;
     for (const setup::PathProposal& path : used_as_proposals(plan)) fates.insert(path.fate);
-    return fates.size() == 1 && !setup::may_span_switches(*fates.begin());
+    return fates.size() == 1 && !may_span_switches(*fates.begin());
 }
 
 ClusterState wired_state(const Plan& plan) {

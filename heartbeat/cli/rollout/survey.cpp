@@ -17,6 +17,7 @@
 #include "heartbeat/config/proxmox_table.hpp"
 #include "heartbeat/core/cluster/service_options.hpp"
 #include "heartbeat/netconsole/targets.hpp"
+#include "heartbeat/watchdog/trust.hpp"
 #include "heartbeat/wire/bus/ledger_backup.hpp"
 #include "vmguard/ceph/asking.hpp"
 #include "vmguard/proxmox/config/corosync_timers.hpp"
@@ -40,7 +41,8 @@ void add_identity(const Traces& found, Facts& facts) {
 }
 
 bool asks_for_trust(const setup::WatchdogOffer& offer) {
-    return offer.needs_sleep_masked || offer.name == "watchdog-mux";
+    return offer.needs_sleep_masked ||
+           (offer.name == "watchdog-mux" && !watchdog::is_softdog(WatchdogKind::shared));
 }
 
 void add_watchdogs(const setup::Session& session, Facts& facts) {

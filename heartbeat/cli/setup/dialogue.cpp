@@ -4,6 +4,7 @@
 #include "heartbeat/cli/client/conversation.hpp"
 #include "heartbeat/cli/client/hidden_input.hpp"
 #include "heartbeat/cli/text/screen.hpp"
+#include "heartbeat/config/defaults.hpp"
 #include "heartbeat/files/reading.hpp"
 #include "heartbeat/wire/bus/join_token.hpp"
 
@@ -157,9 +158,21 @@ bool Dialogue::will_confirm(const std::string& key) const {
     return has_answer(key) && means_yes(answers_.at(key).text);
 }
 
+void Dialogue::assume(std::set<std::string> keys) {
+    if (is_scripted()) assumed_ = std::move(keys);
+}
+
+bool Dialogue::assumes(const std::string& key) const {
+    return assumed_.contains(key) && !has_answer(key);
+}
+
+bool Dialogue::chooses(const std::string& key, const std::string& prompt) const {
+    const bool is_yes = is_scripted() ? assumes(key) : config::is_proposed(key);
+    return confirms({key, prompt, is_yes ? "yes" : "no"});
+}
+
 bool Dialogue::offers(const std::string& key, const std::string& prompt) const {
-    if (is_scripted() || is_at_terminal())
-        return confirms({key, prompt, is_scripted() ? "no" : "yes"});
+    if (is_scripted() || is_at_terminal()) return chooses(key, prompt);
     tell(prompt + " No; to say yes, use a terminal or an answer file.");
     return false;
 }

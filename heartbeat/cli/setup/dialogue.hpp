@@ -6,6 +6,7 @@
 #include "heartbeat/wire/local/control.hpp"
 
 #include <functional>
+#include <set>
 #include <string>
 
 namespace inquest::cli::setup {
@@ -44,6 +45,10 @@ class Dialogue {
     }
     /// The answer file will say yes to this question.
     bool will_confirm(const std::string& key) const;
+    /// From now on, these keys are yes where the answer file lacks them, and all others are no.
+    void assume(std::set<std::string> keys);
+    /// True if the answer file lacks this key, and it is yes.
+    bool assumes(const std::string& key) const;
 
     /// A terminal takes these answers of the inviting node, and is not asked for them.
     void inherit(Answers choices);
@@ -53,14 +58,17 @@ class Dialogue {
     /// Asks again after a wrong answer. A wrong answer of the file ends the wizard.
     std::string ask(const Question& question) const;
     bool confirms(const Question& question) const;
-    /// Proposes yes at a terminal, and no to an answer file. A pipe is not asked: its lines may be
-    /// written for a release without this question.
+    /// Asks for yes or no, with the proposal of config/defaults.hpp.
+    bool chooses(const std::string& key, const std::string& prompt) const;
+    /// The same, but a pipe is not asked: its lines may be written for a release without this
+    /// question.
     bool offers(const std::string& key, const std::string& prompt) const;
 
  private:
     std::string file_;
     Answers answers_;
     Answers inherited_;
+    std::set<std::string> assumed_;
 };
 
 }  // namespace inquest::cli::setup

@@ -15,14 +15,6 @@
 namespace inquest::cli::setup {
 namespace {
 
-bool has_one_switch(const ClusterState& state) {
-    std::set<std::string> fates;
-    for (const AgreedPath& path : state.paths) {
-        if (path.admin == Switched::on) fates.insert(path.fate);
-    }
-    return fates.size() == 1 && !may_span_switches(*fates.begin());
-}
-
 bool connects_all_hosts(const ClusterState& state, std::size_t path) {
     const auto is_on_it = [&](const PathAddress& one) { return one.path.value == path; };
     return std::ranges::all_of(state.members, [&](const AgreedMember& member) {
@@ -102,14 +94,17 @@ LeaseChoice lease_for(const ClusterState& state, Duration usual) {
     return choice;
 }
 
-bool may_choose_lease(const ClusterState& state) {
+bool was_ever_armed(const ClusterState& state) {
     // Below level 3 an arming left no index, but the nodes opened their watchdogs.
-    const bool was_armed = state.armed == Armed::yes || state.armed_index != 0 ||
-                           std::ranges::any_of(state.members, [](const AgreedMember& member) {
-                               return member.self_fencing.has_value();
-                           });
+    return state.armed == Armed::yes || state.armed_index != 0 ||
+           std::ranges::any_of(state.members, [](const AgreedMember& member) {
+               return member.self_fencing.has_value();
+           });
+}
+
+bool may_choose_lease(const ClusterState& state) {
     // Older nodes would wait a whole lease for a deaf owner.
-    return !was_armed && state.level >= 4 &&
+    return !was_ever_armed(state) && state.level >= 4 &&
            (state.timing == Timing::founding() || state.timing == slow_timing);
 }
 

@@ -4,6 +4,7 @@
 // the watchdog waits for the lease, so a long one suits only where a device makes that needless.
 #pragma once
 
+#include "heartbeat/cli/commands/one_switch.hpp"
 #include "heartbeat/config/host_config.hpp"
 #include "heartbeat/core/cluster/cluster_state.hpp"
 
@@ -12,9 +13,6 @@
 #include <string>
 
 namespace inquest::cli::setup {
-
-/// It outlasts a reboot of three minutes, and a port that returns 30 s after the others.
-inline constexpr Duration switch_reboot_lease = std::chrono::minutes(4);
 
 /// The wizard proposes these timings for nodes that are virtual machines.
 inline constexpr Timing slow_timing{
@@ -46,6 +44,8 @@ struct LeaseChoice {
 
 /// Returns `usual` or switch_reboot_lease.
 LeaseChoice lease_for(const ClusterState& state, Duration usual);
+
+bool was_ever_armed(const ClusterState& state);
 
 /// False once the cluster has been armed, or an administrator has chosen its timings.
 bool may_choose_lease(const ClusterState& state);

@@ -2,10 +2,13 @@
 #include "heartbeat/cli/client/becoming_member.hpp"
 #include "heartbeat/cli/client/waiting.hpp"
 #include "heartbeat/cli/setup/fence_passwords.hpp"
+#include "heartbeat/cli/setup/lease_choice.hpp"
 #include "heartbeat/cli/setup/step_page.hpp"
 #include "heartbeat/cli/setup/steps.hpp"
+#include "heartbeat/config/defaults.hpp"
 #include "heartbeat/config/fence_objections.hpp"
 #include "heartbeat/core/cluster/fence_planning.hpp"
+#include "heartbeat/core/cluster/service_options.hpp"
 
 #include <algorithm>
 
@@ -92,6 +95,15 @@ void await_first_probes(const Session& session, const FenceTopology& before) {
     }
 }
 
+/// A cluster that has been in service keeps its choices, and only a new node adopts them.
+std::set<std::string> keys_to_assume(const ClusterState& state, bool is_new_node) {
+    if (!was_ever_armed(state)) return config::assumed_keys();
+    std::set<std::string> keys;
+    if (is_new_node && state.device(ceph_device) != nullptr) keys.insert("ceph");
+    if (is_new_node && recovery_policy(state).mend_bonds) keys.insert("mend_bonds");
+    return keys;
+}
+
 }  // namespace
 
 void join_and_start(Session session) {
@@ -100,9 +112,13 @@ void join_and_start(Session session) {
 }
 
 wire::Exit take_steps(Session session) {
+    const bool is_new_node = !traces(folders(session.command)).member;
+    if (is_new_node) session.assume(config::assumed_keys());
     write_first_files(session);
     const std::vector<FenceDevice> asked = ask_fence_passwords(session);
     start_node(session);
+    session.assume(keys_to_assume(session.state(), is_new_node));
+    set_default_recovery(session);
     ask_newer_passwords(session, asked);
     const FenceTopology former_fencing = own_fencing(session);
     set_up_fencing(session);
@@ -121,11 +137,10 @@ wire::Exit take_steps(Session session) {
     offer_panic_delay(session);
     offer_bond_mending(session);
     offer_short_lease(session);
-    const std::optional<Duration> usual_lease = offer_long_lease(session);
+    offer_long_lease(session);
     await_first_probes(session, former_fencing);
     if (!offer_arming(session)) return wire::Exit::healthy;
     offer_vms(session);
-    if (usual_lease) recheck_long_lease(session, *usual_lease);
     conclude(session);
     return wire::Exit::healthy;
 }

@@ -218,10 +218,6 @@ std::vector<PathProposal> propose_paths(const Hardware& hardware) {
     return proposer.all;
 }
 
-bool may_span_switches(const std::string& fate) {
-    return fate.starts_with("bond-") || fate.starts_with("fabric-") || fate == "ovs";
-}
-
 bool is_switched_ethernet(const PathProposal& path) {
     return !path.address.starts_with("slot-") && !path.address.starts_with("rdma:") &&
            !path.fate.starts_with("fabric-");

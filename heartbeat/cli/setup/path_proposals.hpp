@@ -1,6 +1,7 @@
 // Proposes heartbeat paths that share no cable and no subnet. Pure.
 #pragma once
 
+#include "heartbeat/cli/commands/one_switch.hpp"
 #include "heartbeat/cli/setup/hardware.hpp"
 
 #include <string>
@@ -23,9 +24,6 @@ struct PathProposal {
 };
 
 std::vector<PathProposal> propose_paths(const Hardware& hardware);
-
-/// True for the failure domains that the wizard gives to several cables whose ends may differ.
-bool may_span_switches(const std::string& fate);
 
 /// False for a disk, a mesh and an RDMA path, which need not pass an Ethernet switch.
 bool is_switched_ethernet(const PathProposal& path);

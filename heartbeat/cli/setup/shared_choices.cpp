@@ -6,6 +6,7 @@
 #include "heartbeat/config/netconsole_reader.hpp"
 #include "heartbeat/config/proxmox_page.hpp"
 #include "heartbeat/config/proxmox_table.hpp"
+#include "heartbeat/watchdog/trust.hpp"
 #include "vmguard/proxmox/config/survey.hpp"
 
 #include <array>
@@ -22,7 +23,7 @@ std::optional<bool> chose_panics(const Session& session) {
 std::optional<bool> chose_trust(const Session& session) {
     const auto watchdog = session.host().watchdog;
     if (!watchdog || watchdog->door != WatchdogDoor::mux) return std::nullopt;
-    return !watchdog->trusted_because.empty();
+    return inquest::watchdog::overrules_doubt(watchdog->trusted_because);
 }
 
 std::optional<bool> chose_no_sleep(const Session& /*session*/) {

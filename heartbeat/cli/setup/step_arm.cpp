@@ -4,6 +4,7 @@
 #include "heartbeat/cli/client/waiting.hpp"
 #include "heartbeat/cli/commands/bmc_loss.hpp"
 #include "heartbeat/cli/commands/fence_retry.hpp"
+#include "heartbeat/cli/commands/one_switch.hpp"
 #include "heartbeat/cli/setup/fence_passwords.hpp"
 #include "heartbeat/cli/setup/lease_choice.hpp"
 #include "heartbeat/cli/setup/proxmox_hints.hpp"
@@ -201,7 +202,8 @@ bool offer_arming(const Session& session) {
     renew_check(session);
     const bool lacks_nothing = state.armed != Armed::yes && show_before_arming(session, gaps);
     const bool leads = session.is_at_terminal() && !session.follows_inviter();
-    if (is_whole || state.armed == Armed::yes || leads) set_up_recovery(session);
+    if (is_whole || state.armed == Armed::yes || leads || session.is_scripted())
+        set_up_recovery(session);
     if (state.armed == Armed::yes) {
         tell("The cluster is armed.");
         print(forecast_text(screen_here(), session.vms()));
@@ -215,11 +217,15 @@ bool offer_arming(const Session& session) {
     set_up_placement(session);
     tell(std::string(lacks_nothing ? "Nothing is missing. " : "") +
          "An armed cluster fences a lost node, and restarts its guarded VMs elsewhere.");
+    const bool risks_all = is_stopped_by_switch_reboot(session.state());
+    if (risks_all) tell(std::string("But ") + switch_reboot_harm + ".");
     if (!session.confirms({"arm", "Arm the cluster now?",
-                           gaps.empty() && !session.is_scripted() ? "yes" : "no"})) {
+                           gaps.empty() && !risks_all && !session.is_scripted() ? "yes" : "no"})) {
         tell("The cluster only observes. Arm it later with `inquest setup` or `inquest arm`.");
         return false;
     }
+    if (session.is_scripted() && risks_all && !session.has_answer("plan.despite_gaps"))
+        stop(std::string("the cluster is not armed: ") + switch_reboot_harm, switch_reboot_remedy);
     if (session.is_scripted() && !passing.empty())
         stop("the cluster is not armed: it lacks " + passing.front(), "");
     must(session.run({"arm"}));

@@ -13,7 +13,8 @@ namespace {
 /// A node that lacks its legs' paths asks again, since they need something of its switch ports.
 bool wants_mending(const Session& session, const std::vector<LegPath>& legs, bool is_on) {
     const bool lacks_paths = !std::ranges::all_of(legs, &LegPath::is_set_up);
-    if (session.is_at_terminal() && (legs.empty() || (is_on && !lacks_paths))) return false;
+    if (!session.has_answer("mend_bonds") && (legs.empty() || (is_on && !lacks_paths)))
+        return false;
     if (is_on && session.follows_inviter()) return true;
     heading("Bonds");
     tell(
@@ -30,14 +31,15 @@ bool wants_mending(const Session& session, const std::vector<LegPath>& legs, boo
 }  // namespace
 
 void offer_bond_mending(const Session& session) {
-    if (!session.is_at_terminal() && !session.has_answer("mend_bonds")) return;
+    const bool is_written = session.has_answer("mend_bonds");
+    if (!session.is_at_terminal() && !is_written && !session.assumes("mend_bonds")) return;
     const ClusterState state = session.state();
     if (!has_level_4(session, state, "mend_bonds")) return;
     const AgreedMember& self = *state.member(session.host().self);
     const netmon::Table network = find_hardware().network;
     const bool mends =
         wants_mending(session, leg_paths(state, self, network), recovery_policy(state).mend_bonds);
-    if (!mends && session.is_at_terminal()) return;
+    if (!mends && !is_written) return;
     // The wizard of another node may have added the paths while the question waited.
     const ClusterState latest = session.state();
     for (const LegPath& leg : leg_paths(latest, self, network)) {

@@ -90,7 +90,7 @@ void offer_timers(const Session& session, const ceph::Cluster& ceph) {
         "shorten the pause: {}. They apply to the whole Ceph cluster, and an overloaded one may "
         "then repeat its elections. See docs/reference/storage.md.",
         fmt::join(changes, ", ")));
-    if (!session.confirms({"ceph_timers", "Shorten Ceph's timers?", "no"})) return;
+    if (!session.chooses("ceph_timers", "Shorten Ceph's timers?")) return;
     const auto changed = ceph::shorten_timers(ceph_timeout);
     if (!changed) stop(changed.error().why, "see `ceph config dump`");
     for (const ceph::Timer& timer : *changed)
@@ -131,8 +131,7 @@ void set_up_ceph(const Session& session) {
     tell(
         "Ceph's blocklist fences a node without a BMC, and frees its RBD images at once. It stops "
         "every Ceph client of that node until the node has rebooted.");
-    if (!has_ceph_plug(state, self) && !session.confirms({"ceph", "Fence through Ceph too?",
-                                                          session.is_scripted() ? "no" : "yes"})) {
+    if (!has_ceph_plug(state, self) && !session.chooses("ceph", "Fence through Ceph too?")) {
         if (state.device(ceph_device) != nullptr)
             tell(
                 "Warning: the other nodes fence through Ceph. If this node has the addresses of "

@@ -79,7 +79,8 @@ bool is_prepared(const std::string& device, const std::string& cluster) {
 Proposals ask_paths(const Session& session) {
     heading("Heartbeat paths");
     Proposals proposals = propose_paths(find_hardware());
-    if (session.is_at_terminal() || session.will_confirm("mend_bonds")) {
+    if (session.is_at_terminal() || session.will_confirm("mend_bonds") ||
+        session.assumes("mend_bonds")) {
         for (PathProposal& path : proposals) path.address += path.tag;
     }
     if (proposals.empty())

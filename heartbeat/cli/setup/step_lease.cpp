@@ -73,41 +73,29 @@ void offer_short_lease(const Session& session) {
     }
     heading("Lease");
     tell(short_lease_terms);
-    if (session.confirms({"short_lease", "Use the short lease?", "no"}))
+    if (session.chooses("short_lease", "Use the short lease?"))
         session.change(TimingSet{short_lease_timing});
 }
 
-std::optional<Duration> offer_long_lease(const Session& session) {
-    if (!session.is_at_terminal() && !session.will_confirm("long_lease")) return std::nullopt;
+void offer_long_lease(const Session& session) {
+    const bool is_wanted = session.will_confirm("long_lease");
+    if (!session.is_at_terminal() && !is_wanted && !session.assumes("long_lease")) return;
     const ClusterState state = session.state();
-    if (!have_all_joined(state)) return std::nullopt;
+    if (!have_all_joined(state)) return;
     const Duration usual = state.timing.lease;
     const LeaseChoice choice =
         may_choose_lease(state) ? lease_for(state, usual) : LeaseChoice{usual};
     if (choice.lease == usual && choice.obstacle.empty()) {
-        if (session.is_scripted())
+        if (is_wanted)
             tell("The lease stays " + text(usual) +
                  ": `long_lease` applies only to a new cluster with one switch.");
-        return std::nullopt;
+        return;
     }
     heading("Lease");
-    if (choice.lease == usual) {
-        tell_usual_lease(choice);
-        return std::nullopt;
-    }
+    if (choice.lease == usual) return tell_usual_lease(choice);
     tell_long_lease(choice, usual);
-    if (!session.offers("long_lease", "Use a lease of " + text(choice.lease) + "?"))
-        return std::nullopt;
-    set_lease(session, choice.lease);
-    return usual;
-}
-
-void recheck_long_lease(const Session& session, Duration usual) {
-    const LeaseChoice choice = lease_for(session.state(), usual);
-    if (choice.obstacle.empty()) return;
-    set_lease(session, usual);
-    tell("The lease is " + text(usual) + " again.");
-    tell_usual_lease(choice);
+    if (session.offers("long_lease", "Use a lease of " + text(choice.lease) + "?"))
+        set_lease(session, choice.lease);
 }
 
 }  // namespace inquest::cli::setup

@@ -33,7 +33,8 @@ bool offer_self_level(const Session& session, const ClusterState& state, const A
         return !plan.levels.empty() && std::ranges::none_of(plan.levels, has_self_fencing);
     if (!depends_on_bmc(plan, state.devices, Trusted::yes)) return false;
     tell("Every fencing level of this node needs its BMC, which a power cut takes away too.");
-    return session.offers("trust_watchdog", "Rely on the watchdog as the last level?");
+    if (!session.is_at_terminal()) return session.will_confirm("trust_watchdog");
+    return session.confirms({"trust_watchdog", "Rely on the watchdog as the last level?", "yes"});
 }
 
 /// Nothing: the node has no watchdog, or is another one and has not opened it.

@@ -2,6 +2,7 @@
 // hosts, and which path a migration prefers.
 #include "heartbeat/cli/setup/proxmox_hints.hpp"
 #include "heartbeat/cli/setup/steps.hpp"
+#include "heartbeat/config/defaults.hpp"
 #include "heartbeat/core/cluster/power_on_rules.hpp"
 #include "heartbeat/core/cluster/service_options.hpp"
 
@@ -72,6 +73,15 @@ bool has_level_4(const Session& session, const ClusterState& state, const std::s
         tell("SKIPPED: `" + key +
              "` needs this release on all nodes. Run `inquest setup` again then.");
     return state.level >= 4;
+}
+
+void set_default_recovery(const Session& session) {
+    const ClusterState state = session.state();
+    if (!session.is_scripted() || state.recovery || state.members.size() > 1) return;
+    RecoveryPolicy policy = config::default_recovery();
+    if (session.assumes("migrate_over_rdma") && proxmox_cluster().migration_network.empty())
+        policy.migration_path = rdma_path_of(state);
+    session.change(RecoveryPolicySet{policy});
 }
 
 void set_up_recovery(const Session& session) {

@@ -10,6 +10,7 @@
 #include "heartbeat/config/files.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
 #include "heartbeat/service/program_output.hpp"
+#include "heartbeat/watchdog/trust.hpp"
 
 #include <algorithm>
 #include <string>
@@ -18,7 +19,7 @@ namespace inquest::cli::setup {
 namespace {
 
 constexpr const char* trust_line =
-    "trusted_because = \"accepted in inquest setup; Proxmox VE's HA relies on it too\"\n";
+    "trusted_because = \"a person has accepted the risk of a late reset in inquest setup\"\n";
 
 /// inquestd stops first: a wizard that is interrupted leaves none running with the old file.
 void restart_with(const Session& session, const std::string& text) {
@@ -45,10 +46,16 @@ void apply_watchdog(const Session& session, const std::string& text) {
 }
 
 bool is_untrusted_mux(const config::WatchdogConfig& chosen) {
-    return chosen.door == WatchdogDoor::mux && chosen.trusted_because.empty();
+    return chosen.door == WatchdogDoor::mux && !watchdog::overrules_doubt(chosen.trusted_because);
 }
 
 bool offer_to_trust_mux(const Session& session, const config::HostConfig& host) {
+    if (watchdog::is_softdog(WatchdogKind::shared)) {
+        tell(
+            "watchdog-mux feeds softdog, which can hang while the guests write on. So only a fence "
+            "device or `inquest confirm-off` lets the VMs of this node fail over.");
+        return false;
+    }
     const Duration wait = host.cluster.timing.lease + configured_watchdog(*host.watchdog).reset;
     tell(
         "If you trust watchdog-mux, the other nodes assume that it has reset this node after "
@@ -57,8 +64,8 @@ bool offer_to_trust_mux(const Session& session, const config::HostConfig& host) 
         " of silence, and start its VMs even if no BMC answers. Proxmox VE's own HA relies on it "
         "in the same way.");
     tell(
-        "The risk is a late reset. The mux counts by the wall clock, and usually feeds softdog, "
-        "which stands still with the kernel. If the clock is set back, or the host freezes and "
+        "The risk is a late reset. The mux counts by the wall clock. If the clock is set back, or "
+        "the host freezes and "
         "resumes, a VM may run twice and damage its disks.");
     if (session.offers("trust_watchdog", "Trust watchdog-mux?")) return true;
     tell("Only a fence device or `inquest confirm-off` lets the VMs of this node fail over.");
@@ -103,6 +110,9 @@ void add_watchdog(const Session& session, std::string text) {
 std::string with_trust(const Session& session) {
     const std::string header = "\n[watchdog]";
     std::string text = session.node_text();
+    const std::string former = "trusted_because = " + line(watchdog::former_default_reason) + "\n";
+    if (const std::size_t at = text.find(former); at != std::string::npos)
+        text.erase(at, former.size());
     const std::size_t line_end = text.find('\n', std::min(text.find(header), text.size()) + 1);
     if (line_end != std::string::npos) text.insert(line_end + 1, trust_line);
     const auto read = config::read({text, config::read_texts(session.command.etc).cluster});
@@ -113,7 +123,8 @@ std::string with_trust(const Session& session) {
 
 /// For a watchdog that node.toml names already, and that does not count.
 void offer_trust(const Session& session, const config::HostConfig& host) {
-    const bool is_mux = is_untrusted_mux(*host.watchdog);
+    const bool is_mux =
+        is_untrusted_mux(*host.watchdog) && !watchdog::is_softdog(WatchdogKind::shared);
     if (!is_mux && !configured_watchdog(*host.watchdog).needs_sleep_masked) return;
     heading("Watchdog");
     if (!(is_mux ? offer_to_trust_mux(session, host) : offer_to_mask_sleep(session))) return;

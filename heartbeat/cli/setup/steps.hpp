@@ -57,10 +57,10 @@ void offer_live_migration(const Session& session);
 void invite_nodes(const Session& session);
 
 void offer_short_lease(const Session& session);
-/// Returns the former lease if it has set the long one.
-std::optional<Duration> offer_long_lease(const Session& session);
-/// Takes the long lease back if a VM that the wizard has just guarded would wait for it.
-void recheck_long_lease(const Session& session, Duration usual);
+void offer_long_lease(const Session& session);
+
+/// Gives a cluster that an answer file has just founded the policy that `inquest init` would set.
+void set_default_recovery(const Session& session);
 
 /// If the cluster lacks that level and the answer file says yes to `key`, it says what to do.
 bool has_level_4(const Session& session, const ClusterState& state, const std::string& key);

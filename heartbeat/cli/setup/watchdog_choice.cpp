@@ -142,7 +142,8 @@ std::vector<WatchdogOffer> watchdog_offers(const Timing& timing) {
             chosen.device_timeout = config::mux_device_timeout;
         }
         WatchdogOffer& offer = offers.emplace_back(configured_watchdog(chosen, timing));
-        offer.counts = offer.counts || offer.needs_sleep_masked || choice.name == mux_answer;
+        offer.counts = offer.counts || offer.needs_sleep_masked ||
+                       (choice.name == mux_answer && !watchdog::is_softdog(WatchdogKind::shared));
     }
     return offers;
 }
@@ -152,12 +153,9 @@ std::string ask_watchdog_device(const Dialogue& dialogue) {
     WatchdogChoices choices = choices_here();
     if (has_mux && choices.size() > 1)
         tell(
-            "The board has a watchdog that watchdog-mux does not use. With it, a failover after a "
-            "power cut is about two minutes faster than with the mux.");
-    // A script loads a blacklisted driver only by naming it.
-    if (!dialogue.is_at_terminal())
-        std::rotate(choices.begin(), std::ranges::find(choices, mux_answer, &WatchdogChoice::name),
-                    choices.end());
+            "The board has a watchdog that watchdog-mux does not use. With it, VMs fail over after "
+            "a "
+            "power cut even if no fence device answers.");
     choices.push_back({"none", ""});
     for (;;) {
         const WatchdogChoice choice = ask_choice(dialogue, choices);
@@ -166,7 +164,7 @@ std::string ask_watchdog_device(const Dialogue& dialogue) {
             return choice.device;
         const std::string fault =
             "the driver " + choice.module + " does not load, or finds no watchdog";
-        if (dialogue.is_scripted()) stop(fault, "choose another watchdog");
+        if (dialogue.has_answer("watchdog")) stop(fault, "choose another watchdog");
         tell("FAILED: " + fault + ". The firmware's settings may have switched it off.");
         std::erase_if(choices, [&](const WatchdogChoice& one) { return one.name == choice.name; });
     }

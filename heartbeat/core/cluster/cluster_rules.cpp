@@ -19,6 +19,7 @@
 #include "heartbeat/core/cluster/recovery_rules.hpp"
 #include "heartbeat/core/cluster/removed_machine_rules.hpp"
 #include "heartbeat/core/cluster/self_fencing_rules.hpp"
+#include "heartbeat/core/cluster/stored_settings.hpp"
 #include "heartbeat/core/cluster/successor_rules.hpp"
 #include "heartbeat/core/cluster/token_rules.hpp"
 #include "heartbeat/core/cluster/unfencing_rules.hpp"
@@ -27,6 +28,7 @@
 #include "heartbeat/core/cluster/vm_settings_rules.hpp"
 #include "heartbeat/core/cluster/vm_startup.hpp"
 #include "heartbeat/core/settings/digest.hpp"
+#include "heartbeat/core/settings/false_offs.hpp"
 
 #include <algorithm>
 #include <cstdint>
@@ -46,6 +48,7 @@ bool sound(const ClusterState& state) {
     const std::vector<MemberId> voting = expected_votes(state, Counting::invited_too);
     for (MemberConfig& member : cluster.members)
         member.votes = std::find(voting.begin(), voting.end(), member.id) != voting.end();
+    if (state.level >= 5 && !false_offs(cluster).empty()) return false;
     const std::vector<Problem> found = problems(cluster);
     return std::none_of(found.begin(), found.end(), [](const Problem& problem) {
         return problem.severity == Problem::Severity::error;
@@ -287,6 +290,7 @@ Refusal make(ClusterState& state, const LevelSet& set) {
         if (state.level < 3 && set.level >= 3)
             member.keeps_vms = member.maintenance == Maintenance::on;
     }
+    renew_settings(state, set.level);
     if (std::exchange(state.level, set.level) < 4 && set.level >= 4) note_earlier_tokens(state);
     pass_rules_to_successors(state);
     return Refusal::none;

@@ -4,6 +4,7 @@
 #include "heartbeat/core/cluster/fence_planning.hpp"
 #include "heartbeat/core/cluster/move_rules.hpp"
 #include "heartbeat/core/cluster/power_off_rules.hpp"
+#include "heartbeat/core/cluster/stored_settings.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/core/cluster/vm_startup.hpp"
 #include "heartbeat/core/settings/duration_text.hpp"
@@ -390,7 +391,11 @@ class Teller {
         return fmt::format("sent a message to the target {}", sent.target);
     }
     std::string operator()(const LevelSet& set) const {
-        return fmt::format("all members run {} or later; its features are enabled", set.version);
+        std::string said =
+            fmt::format("all members run {} or later; its features are enabled", set.version);
+        ClusterState renewed = before_;
+        for (const std::string& change : renew_settings(renewed, set.level)) said += "; " + change;
+        return said;
     }
     std::string operator()(const VmRedefined& followed) const {
         if (!followed.name.empty())

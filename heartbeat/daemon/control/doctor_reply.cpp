@@ -197,10 +197,11 @@ void check_watchdog(const ReplyContext& k, const WatchdogReport& report, api::Ch
             ? fmt::format("resets this machine within {} of its last lease",
                           format_duration(report.reset_within))
             : "since `inquest disarm`, the end of the lease does not reset this machine";
-    const char* const remedy = k.config.watchdog && !k.config.watchdog->trusted_because.empty()
-                                   ? inquest::watchdog::reboot_for_trust
-                                   : "configure a hardware watchdog, or state why this one is "
-                                     "reliable in `trusted_because` in node.toml; then reboot";
+    const char* const remedy =
+        k.config.watchdog && inquest::watchdog::overrules_doubt(k.config.watchdog->trusted_because)
+            ? inquest::watchdog::reboot_for_trust
+            : "configure a hardware watchdog, or state why this one is "
+              "reliable in `trusted_because` in node.toml; then reboot";
     checks.push_back(api::Check{"watchdog", is_trusted ? api::Check::ok : api::Check::warning,
                                 fmt::format("{}: {}{}", watchdog.device(), effect,
                                             watchdog.doubt() ? "; " + *watchdog.doubt() : ""),

@@ -1,10 +1,10 @@
 #include "heartbeat/daemon/control/fence_replies.hpp"
 
 #include "heartbeat/config/fence_objections.hpp"
-#include "heartbeat/config/split_outlets.hpp"
 #include "heartbeat/core/cluster/contradiction_text.hpp"
 #include "heartbeat/core/cluster/removed_machine_rules.hpp"
 #include "heartbeat/core/settings/duration_text.hpp"
+#include "heartbeat/core/settings/false_offs.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
 #include "heartbeat/daemon/host/wall_time.hpp"
 
@@ -114,7 +114,7 @@ std::vector<api::Warning> fence_warnings(const ReplyContext& k) {
         all.push_back({.what = one.what, .remedy = one.remedy});
     for (const api::CutOffMachine& one : removed_machines(k))
         all.push_back({.what = one.what, .remedy = one.remedy});
-    for (const Problem& problem : config::split_outlets(k.config.cluster))
+    for (const Problem& problem : false_offs(k.config.cluster))
         all.push_back({.what = problem.what, .remedy = problem.remedy});
     if (const AgreementRunner* runner = k.membership.runner()) {
         for (const fencing::Fenceability& one : runner->fenceability()) {

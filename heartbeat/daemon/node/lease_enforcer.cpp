@@ -42,6 +42,13 @@ bool LeaseEnforcer::update_arming(bool ignores_disarm) {
     return true;
 }
 
+void LeaseEnforcer::tick_watchdog(Instant now) {
+    const AgreementRunner* runner = membership_.runner();
+    if (runner != nullptr && watchdog_.follow_level(runner->agreement().state().level))
+        publish_vms();
+    watchdog_.consider(core_.node(), config_, armed_, now);
+}
+
 void LeaseEnforcer::save_lease_if_needed() {
     if (watchdog_.watchdog() || armed_ == Armed::yes) save_lease();
 }

@@ -41,7 +41,7 @@ class LeaseEnforcer {
     void save_lease_if_needed();
     void save_lease();
     /// Opens the watchdog once the cluster is armed and this node holds a lease.
-    void tick_watchdog(Instant now) { watchdog_.consider(core_.node(), config_, armed_, now); }
+    void tick_watchdog(Instant now);
     void feed_watchdog() { watchdog_.feed(); }
     /// Disarms the watchdog unless a VM may run here. `is_removed`: the node owns no VM any more.
     void close_watchdog_if_safe(bool is_removed, bool has_guard);

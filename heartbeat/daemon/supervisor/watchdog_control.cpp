@@ -147,10 +147,7 @@ std::optional<WatchdogOpened> WatchdogControl::take_opened() {
 void WatchdogControl::accept(const wire::WatchdogIsOpen& open) {
     opened_ = open;
     if (open.identity == watchdog::ipmi_identity && !feeder_) start_feeder();
-    doubt_ = watchdog::doubt_about(open.kind);
-    const bool is_trusted = !doubt_ || !open.trusted_because.empty();
     watchdog_ = Watchdog{.kind = open.kind,
-                         .trusted = is_trusted ? Trusted::yes : Trusted::no,
                          .reset_within = watchdog::promised_reset(open, watchdog::driver_of_mux())};
     device_ = fmt::format("{}, {}", open.identity, text(open.timeout));
     error_.reset();
@@ -158,17 +155,37 @@ void WatchdogControl::accept(const wire::WatchdogIsOpen& open) {
                  fmt::format("the watchdog is open ({}): without a lease this machine "
                              "is reset within {}",
                              device_, text(watchdog_->reset_within)));
+    judge_trust();
+}
+
+void WatchdogControl::judge_trust() {
+    doubt_ = watchdog::doubt_about(opened_.kind);
+    const bool is_trusted =
+        !doubt_ || watchdog::overrules_doubt(opened_.trusted_because, cluster_level_);
+    watchdog_->trusted = is_trusted ? Trusted::yes : Trusted::no;
     if (doubt_)
         journal_.log(Level::warning,
                      fmt::format("{}: {}", *doubt_,
-                                 is_trusted ? "trusted because: " + open.trusted_because
+                                 is_trusted ? "trusted because: " + opened_.trusted_because
                                             : "its reset does not count as fencing"));
-    if (doubt_ && is_trusted) *doubt_ += "; trusted because: " + open.trusted_because;
+    if (doubt_ && is_trusted) *doubt_ += "; trusted because: " + opened_.trusted_because;
+}
+
+bool WatchdogControl::follow_level(inquest::Level level) {
+    if (level <= cluster_level_) return false;
+    cluster_level_ = level;
+    if (!watchdog_ || opened_.trusted_because != watchdog::former_default_reason) return false;
+    judge_trust();
+    return true;
 }
 
 std::optional<Watchdog> WatchdogControl::terms_for_vms(const AgreedMember& self) const {
     if (!watchdog_ || !self.self_fencing) return watchdog_;
-    return watchdog::terms_for_vms(*watchdog_, opened_, self.self_fencing->watchdog, guests_);
+    Watchdog open = *watchdog_;
+    // Level 5 ends this trust within a boot, and no guest must stop until that is committed.
+    if (opened_.trusted_because == watchdog::former_default_reason)
+        open.trusted = self.self_fencing->watchdog.trusted;
+    return watchdog::terms_for_vms(open, opened_, self.self_fencing->watchdog, guests_);
 }
 
 void WatchdogControl::start_feeder() {

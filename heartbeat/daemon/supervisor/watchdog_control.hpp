@@ -42,6 +42,8 @@ class WatchdogControl {
 
     /// Requests the watchdog once it is configured, the cluster is armed, and a lease is held.
     void consider(const Node& node, const config::HostConfig& config, Armed armed, Instant now);
+    /// Returns true if the cluster's level may have changed the open watchdog's terms.
+    bool follow_level(inquest::Level level);
     /// Reads the keeper's replies.
     void receive_from_keeper();
     /// The event for the core, once the holder has handed the watchdog over.
@@ -80,6 +82,7 @@ class WatchdogControl {
 
  private:
     void accept(const wire::WatchdogIsOpen& open);
+    void judge_trust();
     RunningVms unreported() const;
     void call_holder();
     void watch_holder(Instant now);
@@ -109,6 +112,7 @@ class WatchdogControl {
     std::optional<std::string> doubt_;
     Instant ask_at_{};    ///< not before
     int feed_errno_ = 0;  ///< of the last feed
+    inquest::Level cluster_level_ = 0;
     bool has_called_ = false;
     bool disk_hangs_ = false;
     bool leaving_ = false;

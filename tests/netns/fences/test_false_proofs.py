@@ -66,14 +66,14 @@ def test_an_agreed_device_without_proof_yields_no_receipt(lab):
     expect(stands and not stands["receipt"], f"n3 runs, and has no receipt: {stands}")
     await_not_ready(lab, "fence_dummy proves nothing")
     await_not_ready(lab, "for-n1 switches n1 at the same address")
-    armed = lab.must("n1", "inquest", "arm").err
-    expect("warning: for-n3 could not switch n3 off" in armed, f"arm only warns: {armed}")
+    armed = lab.run("n1", "inquest", "arm")
+    expect(armed.code == 1 and "could not switch" in armed.err, f"arm refuses: {armed}")
     checked = lab.run("n1", "inquest", "config", "check")
-    expect(checked.code == 3 and "proves nothing" in checked.out, f"so does the check: {checked}")
+    expect(checked.code == 3 and "proves nothing" in checked.out, f"the check warns: {checked}")
 
     edit = "inquest config show | sed s/fence_dummy/fence_sbd/ >/run/inquest/wanted"
-    pushed = lab.must("n1", "sh", "-c", f"{edit}; inquest config push /run/inquest/wanted")
-    for words in ("warning", "fence_sbd proves nothing", "at the same address"):
+    pushed = lab.run("n1", "sh", "-c", f"{edit}; inquest config push /run/inquest/wanted")
+    for words in ("nothing is changed", "fence_sbd proves nothing", "at the same address"):
         expect(words in pushed.err, f"a push says {words!r}: {pushed.err}")
 
 
@@ -95,10 +95,6 @@ def test_the_check_wants_one_address_for_each_machine(lab):
         (checked(device("fence_ipmilan")), "`ip` is missing"),
         (checked(device("fence_ipmilan", port_as_ip="1"), plugs=plugs), ""),
         (checked(device("fence_powerman", ip="192.0.2.9"), plugs=plugs), ""),
-        (
-            checked(device("fence_virsh", ip="a", username="b", missing_as_off="1"), plugs=plugs),
-            "a plug that it cannot find",
-        ),
     ]
     with Fenced(lab.record().plan.binaries) as fenced:
         for one, words in rows:

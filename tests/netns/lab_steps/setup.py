@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import contextlib
 import subprocess
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 
 import power
 import wires
@@ -21,7 +21,16 @@ PASSWORD = "let-me-in"
 ON_SW_A = "192.0.2.60"
 
 
-def at_terminal(lab: Lab, node: str, answers: Answers, flags: str = "--this-node") -> str:
+def trusting_the_mux(text: str) -> str:
+    """The lab's watchdog is a stand-in for watchdog-mux, which counts only if a person says so."""
+    *_, question = text.splitlines()
+    if question.startswith("Apply") and "do not trust the mux" in " ".join(text.split()):
+        return "4"
+    return "yes" if question.startswith(("Trust watchdog-mux", "Trust the mux")) else ""
+
+
+def at_terminal(lab: Lab, node: str, answers: Answers, flags: str = "--this-node",
+                otherwise: Callable[[str], str] = trusting_the_mux) -> str:
     line = Line()
     typed = f"trap : INT; inquest setup {flags}; code=$?; stty -a; echo END=$code"
     # A shell starts its background jobs, such as this tier, with SIGINT ignored.
@@ -31,7 +40,7 @@ def at_terminal(lab: Lab, node: str, answers: Answers, flags: str = "--this-node
         ends = line.theirs.fileno()
         terminal = subprocess.Popen(argv, env=env | {"TERM": "dumb"}, stdin=ends, stdout=ends)
         try:
-            screen = answer_wizard(line, answers, r"END=\d+\n")
+            screen = answer_wizard(line, answers, r"END=\d+\n", otherwise=otherwise)
         finally:
             terminal.kill()
             terminal.wait()

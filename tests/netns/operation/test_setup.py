@@ -114,8 +114,8 @@ def test_answers_for_one_switch(lab: Lab) -> None:
         policy = agreed["recovery"]
         return agreed["timing"]["lease"], policy["on_network_loss"], bool(policy.get("mend_bonds"))
 
-    found = settings_after("cluster = 'lab'\none_switch = true\nmigrate_network = true")
-    expect(found == ("30s", "migrate", False), f"the old key gives what it gave: {found}")
+    found = settings_after("cluster = 'lab'\none_switch = true\nrecover_network = false")
+    expect(found == ("30s", "migrate", False), f"a VM still migrates: {found}")
     lab.join("n1", "n2")
     found = settings_after("short_lease = true", "two independent switches")
     expect(found[0] == "30s", f"one switch rules the short lease out: {found}")
@@ -124,9 +124,9 @@ def test_answers_for_one_switch(lab: Lab) -> None:
     shown = lab.must("n1", "inquest", "config", "show").out
     lab.write("n1", "wanted.toml", guarding.agreed_toml(shown, slow=False))
     lab.must("n1", "inquest", "config", "push", "/etc/inquest/wanted.toml")
-    found = settings_after("mend_bonds = true")
+    found = settings_after("mend_bonds = true\nlong_lease = false")
     expect(found == ("30s", "recover", True), f"a missing key changes nothing: {found}")
-    found = settings_after("long_lease = true\nrecover_network = false", "The price")
+    found = settings_after("recover_network = false", "The price")
     expect(found == ("4m", "migrate", True), f"a power strip allows the long one: {found}")
 
 

@@ -17,7 +17,6 @@ from lab_steps.setup import (
     at_terminal,
     bmcs_on_a_switch,
     logins,
-    set_up_all,
 )
 from laboratory import Lab
 from redfish import USER, redfish
@@ -46,21 +45,23 @@ def test_four_boards_with_ipmi_and_their_watchdogs_switched_off(lab: Lab) -> Non
     with contextlib.ExitStack() as stack:
         bmcs = {node: stack.enter_context(redfish(lab, node)) for node in FOUR}
         bmcs["n4"].delay = 7.6
-        screen = set_up_all(lab, "n1", {
+        screen = at_terminal(lab, "n1", {
             **logins({node: bmc.address for node, bmc in bmcs.items()}), "IPMI user": USER,
             "port for Redfish": "443", "only one machine": "yes", "Skip the check": "yes",
-            "Trust the mux": "yes",
-        })
+        }, "")
+        expect("END=0" in screen and "power-cut-no-failover" in screen, "it names what is missing")
         questions = screen.count("]: ") + screen.count("): ") - screen.count("Password of")
         expect(questions <= 10, f"it has asked {questions} questions")
-        expect(all("trusted_because" in watchdog_of(lab, node) for node in FOUR), "the mux counts")
+        expect(all(watchdog_of(lab, node) == {"device": "watchdog-mux"} for node in FOUR),
+               "the mux feeds softdog, so it does not count")
         mails = [one["subject"] for node in FOUR for one in sent(lab, node)]
         expect(len(mails) == 1, f"only the test message has come: {mails}")
 
         before = tomllib.loads(settings(lab))
         expect(re.search(r'^timeout = "[2-9]m"', settings(lab), re.M), "a slow BMC gets time")
         bmcs["n2"].password = "another"
-        set_up_all(lab, "n3", new_password("n2", "another"))
+        screen = at_terminal(lab, "n3", new_password("n2", "another"), "")
+        expect("END=0" in screen, "the password is changed")
         lab.must("n4", "inquest", "fence", "test", "n2")
         expect(tomllib.loads(settings(lab)) == before, "Enter keeps the settings of Redfish")
 

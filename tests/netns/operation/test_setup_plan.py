@@ -76,7 +76,7 @@ def test_one_run_arms_three_nodes(lab: Lab) -> None:
     with bmcs_on_a_switch(lab) as bmcs:
         screen = set_up_all(lab, "n2", {"other nodes": "n1 n3", **logins_of(bmcs, THREE), **mail})
         questions = screen.count("]: ") + screen.count("): ") - screen.count("Password of")
-        expect(questions <= 10, f"it has asked {questions} questions")
+        expect(questions <= 10 + 3, f"it has asked {questions} questions, three to trust the mux")
         expect_planned_time(screen)
         expect(not status(lab, "n1")["token_holds_key"], "the tokens open nothing")
         for node in THREE:

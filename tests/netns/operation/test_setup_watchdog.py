@@ -13,6 +13,9 @@ from laboratory import Lab
 from watchdog import Mux
 
 DROP_IN = "/etc/systemd/system/inquestd.service.d/watchdog.conf"
+DEFAULT_OF_0_5 = """\
+trusted_because = "accepted in inquest setup; Proxmox VE's HA relies on it too"
+"""
 
 
 def levels_of(lab: Lab, node: str) -> list[str]:
@@ -64,15 +67,15 @@ def test_the_mux_counts_where_it_is_trusted(lab: Lab) -> None:
             muxes.enter_context(Mux(lab, node, 60, 10))
         screen = at_terminal(lab, "n1", {
             "Create": "create", "node's BMC": bmc["n1"], "IPMI user": "inquest",
-            "Password": PASSWORD,
+            "Password": PASSWORD, "Trust watchdog-mux? [no]": "yes",
         })
         expect("a VM may run twice" in screen and "END=0" in screen, "it names the risk")
-        expect("trusted_because" in watchdog_of(lab, "n1"), "Enter trusts the mux")
+        expect("trusted_because" in watchdog_of(lab, "n1"), "a person can trust the mux")
 
         screen = join(lab, "n2", bmc["n2"])
         expect("trusted_because" not in watchdog_of(lab, "n2"), "a file must say so")
         expect("Warning: if n2 loses power together with its BMC" in screen, screen)
-        armed = lab.run("n1", "inquest", "arm")
+        armed = lab.run("n1", "inquest", "arm", "--force")
         expect(armed.code == 0 and "warning: if n2 loses power" in armed.err, f"arm warns: {armed}")
         expect("power and BMC gone" in armed.out, f"and forecasts: {armed}")
         expect(terms_of(lab, "n1") == (True, 141000), "n1 commits the time of its mux")
@@ -109,7 +112,10 @@ def test_the_boards_watchdog_beside_the_mux(lab: Lab) -> None:
         lab.must(node, "sh", "-ec", SERVER + BOARD)
     screen = at_terminal(lab, "n1", {"Create": "create", "of the cluster": "one"})
     expect("Watchdog [iTCO_wdt]" in screen and "finds no watchdog" in screen, "it is switched off")
-    expect(watchdog_of(lab, "n1")["device"] == "watchdog-mux", "so the mux is proposed next")
+    expect(watchdog_of(lab, "n1") == {"device": "watchdog-mux"}, "so the mux is proposed next")
+    expect("feeds softdog" in screen and "Trust" not in screen, "softdog gets no offer of trust")
+    set_up(lab, "n1", "trust_watchdog = true")
+    expect(watchdog_of(lab, "n1") == {"device": "watchdog-mux"}, "also not from a file")
     expect(lab.run("n1", "test", "-e", DROP_IN).code == 1, "and no driver loads at a boot")
 
     lab.must("n2", "touch", "/run/enabled")
@@ -120,7 +126,24 @@ def test_the_boards_watchdog_beside_the_mux(lab: Lab) -> None:
 
     lab.must("n3", "touch", "/run/enabled")
     set_up(lab, "n3", "cluster = 'three'")
-    expect(watchdog_of(lab, "n3") == {"device": "watchdog-mux"}, "a file gets the mux, untrusted")
-    piped = lab.run("n3", "inquest", "setup", text="yes\n" + 20 * "\n", timeout=180)
-    expect("Trust watchdog-mux? No" in piped.out, f"a pipe is not asked: {piped}")
-    expect(watchdog_of(lab, "n3") == {"device": "watchdog-mux"}, "so its yes trusts nothing")
+    expect(watchdog_of(lab, "n3") == {"device": "identity:iTCO_wdt"}, "so does a file")
+    lab.must("n3", "test", "-L", "/etc/systemd/system/sleep.target")
+
+
+@needs(nodes=1, members="nobody")
+def test_only_a_persons_answer_trusts_the_mux(lab: Lab) -> None:
+    with Mux(lab, "n1", 60, 10):
+        screen = at_terminal(lab, "n1", {"Create": "create"}, otherwise=lambda text: "")
+        expect("Trust watchdog-mux? [no]" in screen, "the wizard proposes no")
+        piped = lab.run("n1", "inquest", "setup", text="yes\n" + 20 * "\n", timeout=180)
+        expect("Trust watchdog-mux? No" in piped.out, f"a pipe is not asked: {piped}")
+        expect(watchdog_of(lab, "n1") == {"device": "watchdog-mux"}, "so its yes trusts nothing")
+
+        own = lab.must("n1", "cat", "/etc/inquest/node.toml").out
+        lab.write("n1", "node.toml", own.replace("[watchdog]\n", "[watchdog]\n" + DEFAULT_OF_0_5))
+        lab.stop_daemon("n1")
+        lab.start("n1")
+        lab.must("n1", "inquest", "arm")
+        expect(not terms_of(lab, "n1")[0], "the line that release 0.5 wrote trusts nothing")
+        set_up(lab, "n1", "trust_watchdog = true")
+        expect("a person has" in watchdog_of(lab, "n1")["trusted_because"], "an answer replaces it")

@@ -144,14 +144,18 @@ TEST_SUITE("config fence") {
         }
     }
 
-    TEST_CASE("outlets of one node in separate levels are warned of, until that is meant") {
+    TEST_CASE("outlets of one node in separate levels load, and are not pushed") {
         const auto warns = [](const std::string& plan, const std::string& agent = "fence_apc") {
             std::string devices = bmc;
             for (const std::string name : {"feed-a", "feed-b"})
                 devices += "[[fence.device]]\nname = \"" + name + "\"\nagent = \"" + agent +
                            "\"\noptions = {ip = \"" + name + "\"}\nplugs = {n1 = \"1\"}\n";
-            const std::string said = complaints(cluster_toml(devices, "fence = {" + plan + "}\n"));
-            return said.find("one level, \"feed-a+feed-b\"") != std::string::npos;
+            const std::string file = cluster_toml(devices, "fence = {" + plan + "}\n");
+            const bool is_split =
+                complaints(file).find("one level, \"feed-a+feed-b\"") != std::string::npos;
+            CHECK(read_cluster_alone(file).has_value());
+            CHECK(read_pushed(file, "").has_value() != is_split);
+            return is_split;
         };
         CHECK(warns(R"(levels = ["feed-a", "feed-b"])"));
         CHECK(warns(R"(levels = ["bmc-n1", "feed-a+feed-b", "feed-b"])", "fence_own"));

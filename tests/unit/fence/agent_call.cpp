@@ -51,6 +51,8 @@ TEST_CASE("what decides over a machine's power stands last, and is ours") {
         .device = {"pdu", "fence_apc", {{"ip", "192.0.2.8"}}, "pdu"}, .node = "n3", .plug = "4"};
     CHECK(agent_input(AgentAction::off, call, {{"password", "a b=c"}}) ==
           "ip=192.0.2.8\npassword=a b=c\nnodename=n3\nport=4\nplug=4\naction=off\n");
+    CHECK(agent_input(AgentAction::off, call, {{"missing-as-off", "1"}}) ==
+          agent_input(AgentAction::off, call, {}));
     CHECK(agent_input(AgentAction::metadata, call, {{"password", "x"}}) == "action=metadata\n");
 
     SUBCASE("who says it in a file is passed over") {

@@ -59,6 +59,24 @@ TEST_SUITE("certain reset") {
         CHECK_FALSE(can_be_paused(root.folder.path()));
     }
 
+    TEST_CASE("softdog is judged alike with and without watchdog-mux") {
+        const Root root;
+        const std::filesystem::path& top = root.folder.path();
+        std::filesystem::create_directories(top / "sys/class/watchdog/watchdog0");
+        root.write("sys/class/watchdog/watchdog0/identity", "iTCO_wdt\n");
+        CHECK_FALSE(is_softdog(WatchdogKind::shared, top));
+        CHECK(doubt_about(WatchdogKind::shared, top).has_value());
+        root.write("sys/class/watchdog/watchdog0/identity", "Software Watchdog\n");
+        CHECK(doubt_about(WatchdogKind::software, top).has_value());
+        CHECK(doubt_about(WatchdogKind::shared, top) == doubt_about(WatchdogKind::software, top));
+    }
+
+    TEST_CASE("the reason that the wizard of 0.5 wrote counts only below level 5") {
+        CHECK(overrules_doubt(former_default_reason, 4));
+        CHECK_FALSE(overrules_doubt(former_default_reason, 5));
+        CHECK(overrules_doubt("tested", 5));
+    }
+
     TEST_CASE("a machine is not trusted if its files cannot be read") {
         const Root root;
         root.link("sys/power/state", "state");

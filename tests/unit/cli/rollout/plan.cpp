@@ -104,9 +104,10 @@ TEST_CASE("the wizard reads the founder's answers, and any password") {
     CHECK(read.at("paths").text ==
           "lan-a=192.0.2.1@bond-a leg-a=dev:eno1@sw-a leg-b=dev:eno2@sw-b "
           "ib-a=rdma:198.51.100.1@sw-c");
-    for (const char* key : {"arm", "ceph", "mend_bonds", "trust_watchdog", "proxmox_page"})
+    for (const char* key : {"arm", "ceph", "mend_bonds", "proxmox_page"})
         CHECK(read.at(key).text == "yes");
     CHECK(read.at("firewall").text == "no");
+    CHECK(read.at("trust_watchdog").text == "no");
     CHECK_FALSE(read.contains("ceph_timers"));
 }
 
@@ -185,9 +186,9 @@ TEST_CASE("the plan's times follow Ceph, its monitors and the watchdog") {
     plan.nodes[0].facts.has_ceph_monitor = true;
     CHECK(outage(plan, Fault::power_and_bmc) > without_monitor);
     plan.choices["ceph"] = false;
-    CHECK(outage(plan, Fault::power_and_bmc) == 172);
-    plan.choices["trust_watchdog"] = false;
     CHECK(has(plan_text(plan), "power and BMC gone: never"));
+    plan.choices["trust_watchdog"] = true;
+    CHECK(outage(plan, Fault::power_and_bmc) == 172);
 }
 
 TEST_CASE("a later run switches nothing on, and does not arm a disarmed cluster") {

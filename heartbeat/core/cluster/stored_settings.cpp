@@ -1,0 +1,53 @@
+#include "heartbeat/core/cluster/stored_settings.hpp"
+
+#include "heartbeat/core/settings/false_offs.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
+
+#include <utility>
+
+namespace inquest {
+namespace {
+
+/// Returns the names of the members whose plans change.
+std::vector<std::string> join_outlets(ClusterState& state) {
+    std::vector<std::string> names;
+    for (AgreedMember& member : state.members) {
+        FenceTopology plan = with_joined_outlets(member.fence, member.id, state.devices);
+        if (plan != member.fence) names.push_back(member.name);
+        member.fence = std::move(plan);
+    }
+    return names;
+}
+
+/// Returns the names of the devices that change.
+std::vector<std::string> drop_missing_as_off(ClusterState& state) {
+    std::vector<std::string> names;
+    for (FenceDevice& device : state.devices) {
+        if (std::erase_if(device.options, is_missing_as_off) > 0) names.push_back(device.name);
+    }
+    return names;
+}
+
+}  // namespace
+
+std::vector<std::string> renew_settings(ClusterState& state, Level level) {
+    std::vector<std::string> changes;
+    if (state.level >= 5 || level < 5) return changes;
+    if (const auto nodes = join_outlets(state); !nodes.empty())
+        changes.push_back("a power-off of " + listing(nodes) + " needs all outlets");
+    if (const auto devices = drop_missing_as_off(state); !devices.empty())
+        changes.push_back("missing_as_off is removed from " + listing(devices));
+    // A stored table is an administrator's choice. A new cluster rises from level 0, and its next
+    // entry sets the policy. The values belong to level 5, whatever later defaults are.
+    if (state.level > 0 && !state.recovery) {
+        state.recovery = RecoveryPolicy{.on_storage_loss = OnStorageLoss::recover,
+                                        .on_network_loss = OnNetworkLoss::recover,
+                                        .power_on = true};
+        changes.emplace_back(
+            "[recovery] takes the new defaults: VMs leave a host that has lost its storage or "
+            "uplink, and a fenced host is powered on");
+    }
+    return changes;
+}
+
+}  // namespace inquest
