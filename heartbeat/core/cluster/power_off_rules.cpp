@@ -38,6 +38,19 @@ bool cuts_any_vm(const ClusterState& state, const AgreedMember& member, const Fe
     });
 }
 
+/// Its answers fail here, since a device that has left the configuration gets no contradiction.
+void contradict_device(const ClusterState& state, AgreedMember& member,
+                       const Contradiction& found) {
+    add_contradiction(state, member, found);
+    for (FenceAttempt* attempt : attempts_of(*member.condemnation)) {
+        for (FenceTask& task : attempt->tasks) {
+            if (task.method.device != found.device || task.result != FenceStatus::done) continue;
+            task.result = FenceStatus::failed;
+            task.why = contradiction_cause(member, found);
+        }
+    }
+}
+
 /// Contradicts each device at whose order another member has fallen silent. A watch ends once its
 /// device has answered.
 void judge_watches(const ClusterState& state, AgreedMember& member,
@@ -47,7 +60,7 @@ void judge_watches(const ClusterState& state, AgreedMember& member,
         std::vector<MemberId> silenced = watch.heard;
         std::erase_if(silenced, [&](MemberId id) { return std::ranges::count(heard, id) > 0; });
         if (!silenced.empty())
-            add_contradiction(state, member,
+            contradict_device(state, member,
                               {.device = watch.device,
                                .evidence = Contradiction::Evidence::other_silent,
                                .silenced = silenced});
@@ -63,7 +76,7 @@ void judge_attempt(const ClusterState& state, AgreedMember& member, FenceAttempt
         if (!is_power_task(task)) continue;
         is_proven = is_proven && task.is_own_bmc;
         if (silence == Duration::zero())
-            add_contradiction(
+            contradict_device(
                 state, member,
                 {.device = task.method.device, .evidence = Contradiction::Evidence::false_fence});
     }
@@ -75,7 +88,11 @@ void judge_attempt(const ClusterState& state, AgreedMember& member, FenceAttempt
 
 }  // namespace
 
-Duration power_check_wait(const Timing& timing) { return timing.path_limit + timing.beat_interval; }
+/// A last heartbeat may be read from a disk one interval late, and be reported after another.
+Duration power_check_wait(const Timing& timing) {
+    constexpr Duration least_limit_of_disk = std::chrono::milliseconds(200);
+    return std::max(timing.path_limit, least_limit_of_disk) + 2 * timing.beat_interval;
+}
 
 Duration settling_time(const Timing& timing) {
     return 2 * timing.path_limit + std::chrono::seconds(2);
@@ -120,7 +137,7 @@ void note_power_result(const ClusterState& state, AgreedMember& member, FenceTas
     member.condemnation->power_index = state.index;
     task.is_own_bmc = is_own_bmc(state, member, identity);
     if (!is_other_bmc(member, identity)) return;
-    add_contradiction(state, member,
+    contradict_device(state, member,
                       {.device = task.method.device,
                        .evidence = Contradiction::Evidence::other_identity,
                        .reported = identity});
@@ -132,12 +149,11 @@ void note_reboot_in_watches(ClusterState& state, MemberId rebooted) {
         if (!member.condemnation || !needs_power_checks(*member.condemnation)) continue;
         for (const PowerWatch& watch : member.condemnation->watches) {
             if (std::ranges::count(watch.heard, rebooted) > 0)
-                add_contradiction(state, member,
+                contradict_device(state, member,
                                   {.device = watch.device,
                                    .evidence = Contradiction::Evidence::other_silent,
                                    .silenced = {rebooted}});
         }
-        if (!member.condemnation->watches.empty()) void_contradicted_results(state, member);
     }
 }
 
@@ -180,7 +196,6 @@ EntryRefusal check_power_off(ClusterState& state, const PowerOffChecked& checked
     for (FenceAttempt* attempt : attempts_of(current)) {
         if (awaits_power_check(*attempt)) judge_attempt(state, *member, *attempt, checked.silence);
     }
-    void_contradicted_results(state, *member);
     conclude_attempts(state, *member);
     return EntryRefusal::none;
 }
