@@ -99,12 +99,13 @@ def test_a_firewall_drops_the_heartbeats_of_the_coordinator(cluster):
     node.power_on()
 
 
-def test_the_bmc_witnesses_a_power_cut(cluster):
+def test_a_bmc_without_an_identity_ends_no_wait(cluster):
+    """The machine reads no GUID from the BMC that QEMU emulates."""
     node = cluster.owner("vm1")
     other = cluster.other_than(node)
     boot = await_tick("vm1").boot
     node.power_off()
     await_restart(cluster, "vm1", boot)
     (peer,) = (peer for peer in other.ask("status")["peers"] if peer["name"] == node.name)
-    expect(peer["condemned"]["cause"] == "power-off", f"the BMC has testified: {peer['condemned']}")
+    expect(peer["condemned"]["cause"] == "silence", f"the cluster has waited: {peer['condemned']}")
     node.power_on()

@@ -21,7 +21,7 @@ def waiting_qms(lab: Lab, node: str) -> int:
     return len(lab.run(node, "pgrep", "-f", "^perl -e use PVE::CLI::qm").out.split())
 
 
-@needs(nodes=3, vms=1, proxmox=True, members="ledger")
+@needs(nodes=3, vms=1, proxmox=True, members="ledger", ipmi=True)
 def test_the_forecast_follows_corosyncs_timers(lab: Lab) -> None:
     def seconds() -> object:
         return ask(lab, "n1", "capacity")["forecast"][0]["faults"][0]["seconds"]
