@@ -180,6 +180,7 @@ bool add_self_level(NodeModel& model) {
 bool trust_watchdog(NodeModel& model) {
     const std::optional<SelfFencing> terms = model.node().self_fencing;
     return terms && terms->watchdog.trusted == Trusted::no &&
+           terms->watchdog.kind != WatchdogKind::software &&
            rely_on(model, {terms->watchdog.kind, Trusted::yes, terms->watchdog.reset_within});
 }
 

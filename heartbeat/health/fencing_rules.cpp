@@ -132,9 +132,10 @@ void check_levels(const Replies& replies, const api::Fenceable& one, Raised& rai
         raise.on(node, "power-cut-no-failover",
                  {.what = "a power cut of " + node + " would leave its VMs down",
                   .cause = "then " + why,
-                  .remedy = "Run `inquest setup` on " + node +
-                            ", and trust its watchdog. Or add a storage cut or a power strip to "
-                            "its fencing levels."});
+                  .remedy =
+                      "Run `inquest setup` on " + node +
+                      ", and choose the board's watchdog. Or add a storage cut or a power strip to "
+                      "its fencing levels."});
 }
 
 }  // namespace

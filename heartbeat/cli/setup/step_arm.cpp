@@ -61,10 +61,6 @@ Gaps design_gaps(const ClusterState& state, const Session& session) {
             gaps.push_back("Ceph's key on " + member.name + ": run `inquest setup` there");
     }
     if (!host.watchdog) gaps.emplace_back("a watchdog on this node");
-    if (host.watchdog && host.watchdog->path.ends_with("Software Watchdog"))
-        gaps.emplace_back(
-            "a hardware watchdog in node.toml: with softdog, a node whose BMC does not answer "
-            "needs `inquest confirm-off`");
     return gaps;
 }
 
