@@ -21,8 +21,11 @@ domain::Identity sure_identity(const domain::Source& source) {
 
 /// A stopped VM may have its next start on any node, so its firmware state is saved now.
 wire::VmLookupResult answer_to(const DriverTraits& format, const Enrollment& enrollment,
-                               std::uint32_t offset, const Hypervisor::Adoption& adopt_firmware) {
+                               std::uint32_t offset, const Hypervisor::DiskSearch& find_disks,
+                               const Hypervisor::Adoption& adopt_firmware) {
     wire::VmLookupResult answer = assess_enrollment(format, enrollment, offset, sure_identity);
+    if (answer.problems.empty())
+        add_evidence(enrollment, service::without_shortage(find_disks), answer);
     if (!answer.problems.empty()) return answer;
     for (const std::string& note : adopt_firmware()) {
         if (!note.empty()) answer.notes.push_back(note);
@@ -102,13 +105,14 @@ void Guard::answer_inquiries() {
         const auto job =
             hypervisor_->firmware_adopter(enrollment->candidate.definition,
                                           enrollment->agreed ? Guarded::already : Guarded::not_yet);
-        lanes_.take("domain " + name,
-                    [this, enrollment, offset = inquiry.offset, job, format = &driver_] {
-                        return [this, answer = answer_to(*format, *enrollment, offset, job)] {
-                            inquiries_.erase(answer.name);
-                            daemon_.send(answer);
-                        };
-                    });
+        const auto search = hypervisor_->disk_search(enrollment->candidate.definition);
+        lanes_.take("domain " + name, [this, enrollment, offset = inquiry.offset, search, job,
+                                       format = &driver_] {
+            return [this, answer = answer_to(*format, *enrollment, offset, search, job)] {
+                inquiries_.erase(answer.name);
+                daemon_.send(answer);
+            };
+        });
     }
 }
 

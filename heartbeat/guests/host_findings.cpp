@@ -90,7 +90,8 @@ api::Check finding(const domain::BackEnd& back_end, const wire::VmFault& fault,
                           "set it up here under the same name as on the other nodes");
         case What::no_file:
             return cannot(fmt::format("{} is missing on this node", about),
-                          "mount or install here what the other nodes have");
+                          "connect the storage that the other nodes have; a copy of a disk would "
+                          "not be used");
         case What::own_disk:
             return cannot(
                 fmt::format("{} is on this node's local storage", about),
@@ -122,6 +123,7 @@ api::Check finding(const domain::BackEnd& back_end, const wire::VmFault& fault,
         case What::full_pool:
             return host_warning(vms + ": " + about, fault.remedy, "vm-storage-full");
         case What::other_disk:
+            if (!fault.remedy.empty()) return cannot(about, fault.remedy);
             return cannot(fmt::format("{} is another disk on this node than the agreed one", about),
                           "name the disk by /dev/disk/by-id; if it was replaced, run `inquest vm "
                           "guard` again");

@@ -43,7 +43,7 @@ std::string cause_of(const wire::VmFault& fault) {
         {Fault::other_disk, {"", " is another disk there"}},
         {Fault::backing_off, {"its last start failed: ", ""}},
     };
-    if (const auto words = around.find(fault.what); words != around.end())
+    if (const auto words = around.find(fault.what); words != around.end() && fault.remedy.empty())
         return words->second.first + fault.about + words->second.second;
     return fault.about;
 }

@@ -37,14 +37,15 @@ void check_votes(const api::Status& status, Raised& raise) {
 
 void check_room_for(const api::Vm& vm, Raised& raise) {
     const std::string name = shell_word(vm.name);
-    Finding& finding = raise(
-        "vm-no-failover",
-        {.subject = vm.name,
-         .node = vm.owner.value_or(""),
-         .what = "no other node can take " + label(vm),
-         .cause = vm.obstacles,
-         .remedy = "Give another node what it lacks; `inquest explain " + name + "` lists all.",
-         .vms = {vm.name}});
+    Finding& finding =
+        raise("vm-no-failover",
+              {.subject = vm.name,
+               .node = vm.owner.value_or(""),
+               .what = "no other node can take " + label(vm),
+               .cause = vm.obstacles,
+               .remedy = "`inquest explain " + name +
+                         "` lists what each node lacks. A disk must be shared, never copied.",
+               .vms = {vm.name}});
     if (vm.nodes.size() == 1) {
         finding.cause = "its --nodes allow only " + vm.nodes.front();
         finding.remedy = fmt::format(

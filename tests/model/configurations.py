@@ -20,6 +20,7 @@ INVARIANTS = {
     "order_current": "3 (an order outlives its reason)",
     "loss_applied": "1 (a node with a lease does not know its loss)",
     "memory_current": "1 (a guest resumes with memory that is older than its disks)",
+    "own_disk": "`no-outdated-disk` (a guest starts from a replica)",
     "at_most_once": "`linearizable` (a request takes effect twice)",
     "answer_true": "`linearizable` (an answer is false)",
 }
@@ -42,6 +43,7 @@ WRONG_DEVICE = Model("wrong_device.pml", "wrong_device.pml", "goal of wrong-devi
 SUCCESSOR = Model("successor.pml", "successor.pml", "goal of successor")
 RECOVERY = Model("recovery.pml", "recovery.pml", "goal of recovery")
 UNBEGUN = Model("unbegun.pml", "unbegun.pml", "goal of unbegun")
+SHARE = Model("share.pml", "share.pml", "goal of share")
 RESTORED = Model("restored.pml", "restored.pml", "goal of restored")
 HANDOVER = Model("handover.pml", "handover.pml", "goal of handover")
 REQUESTS = Model("requests.pml", "requests.pml", "goal of requests")
@@ -127,6 +129,12 @@ CONFIGURATIONS = (
         "an owner that cannot start a guest releases it; its guard restarts",
         (),
         model=UNBEGUN,
+    ),
+    Configuration(
+        "share",
+        "two nodes prove that they have one folder, while it is copied and replicated",
+        (),
+        model=SHARE,
     ),
     Configuration(
         "restored",
@@ -534,6 +542,10 @@ DROPPED = (
             "unbegun", "DROP_COPY_FOLLOWS_ITS_PERMIT", ONE_GUEST),
     Dropped("ended-copy-is-checked", "X releases while an ended copy still writes",
             "unbegun", "DROP_ENDED_COPY_IS_CHECKED", ONE_GUEST),
+    Dropped("copy-has-another-stamp", "a mark counts by its content alone",
+            "share", "DROP_COPY_HAS_ANOTHER_STAMP", "own_disk"),
+    Dropped("other-name-needs-receipt", "X's mark is enough on a share of another name",
+            "share", "DROP_OTHER_NAME_NEEDS_RECEIPT", "own_disk"),
     Dropped("restored-hears-all", "a copy asks only a majority, itself included",
             "restored", "DROP_RESTORED_HEARS_ALL", ONE_GUEST),
     Dropped("restored-knows-log", "a copy votes by its own log",

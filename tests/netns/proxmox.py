@@ -127,8 +127,8 @@ def boot_script(record: Record, node: str) -> str:
         ln -s {INSIDE}/pvesh /usr/sbin
         ln -s {INSIDE}/pvesh /usr/sbin/pve-firewall
         ln -s {INSIDE}/qm.pm /etc/perl/PVE/CLI
-        for tool in systemd-run pvecm pvesm vzdump lxc-stop; do
-            ln -s {INSIDE}/tools /usr/sbin/$tool
+        for tool in systemd-run pvecm pvesm vgs vzdump lxc-stop; do
+            ln -sf {INSIDE}/tools /usr/sbin/$tool
         done
         {container_script(record)}
     """

@@ -26,7 +26,7 @@ MAY_INCLUDE = {
     "cli_arguments": ["config", "notify", "vm_options"],
     "cli_client": ["api_client", "cli_arguments", "cli_text", "health_host", "service"],
     "cli_commands": [
-        "cli_remote", "cli_vm_file", "machine", "proxmox_config", "rdma", "watchdog",
+        "cli_remote", "cli_vm_file", "evidence", "machine", "proxmox_config", "rdma", "watchdog",
     ],
     "cli_drill": ["cli_commands"],
     "cli_import": ["cli_commands", "cli_import_pacemaker"],
@@ -99,14 +99,15 @@ MAY_INCLUDE = {
     "qemu": ["files"],
     "vmguard_lanes": [],
     "vmguard_writes": ["files", "storage"],
-    "vmguard_libvirt": ["files", "libvirt_xml", "qemu", "service", "storage"],
+    "vmguard_libvirt": ["evidence", "files", "libvirt_xml", "qemu"],
     "libvirt_xml": ["vmguard_rules"],
     "proxmox": [
-        "api_client", "config", "incidents", "proxmox_rules", "qemu", "storage", "vmguard_lanes",
+        "api_client", "config", "evidence", "incidents", "proxmox_rules", "qemu", "vmguard_lanes",
     ],
     "proxmox_rules": ["proxmox_config", "vmguard_rules"],
     "proxmox_config": ["domain", "files"],
     "vmguard_rules": ["domain", "wire"],
+    "evidence": ["service", "storage"],
     "storage": ["domain"],
 }
 

@@ -135,7 +135,7 @@ Defect extra_disk_warning(const Disk& disk, const Identity& identity) {
     if (can_be_cut(disk, identity))
         return {writes, "to free the VM, a storage cut must also cover " + identity.storage};
     return {writes + ", which is not found on shared storage" + no_cut,
-            "make sure that every node has this very disk"};
+            "move it to storage that all nodes share, or the VM cannot fail over"};
 }
 
 std::vector<AgreedDisk> extra_entries(const std::vector<Disk>& disks, const Identify& identify) {

@@ -1,5 +1,5 @@
 add_subdirectory(xml)
 
 inquest_module(inquest_vmguard_libvirt COLD
-               USES inquest_files inquest_libvirt_xml inquest_qemu inquest_service inquest_storage
+               USES inquest_evidence inquest_files inquest_libvirt_xml inquest_qemu
                LIBS asio PkgConfig::LIBVIRT PkgConfig::SODIUM pugixml fmt::fmt Threads::Threads)

@@ -4,6 +4,7 @@
 #include "vmguard/domain/extra_disks.hpp"
 #include "vmguard/libvirt/console_store.hpp"
 #include "vmguard/libvirt/firmware_state.hpp"
+#include "vmguard/libvirt/found_disks.hpp"
 #include "vmguard/libvirt/missing_media.hpp"
 #include "vmguard/libvirt/xml/comparing.hpp"
 #include "vmguard/libvirt/xml/guest_links.hpp"
@@ -11,6 +12,7 @@
 #include "vmguard/libvirt/xml/media.hpp"
 #include "vmguard/libvirt/xml/migration.hpp"
 #include "vmguard/libvirt/xml/needs.hpp"
+#include "vmguard/rules/disk_terms.hpp"
 #include "vmguard/rules/vm_record.hpp"
 #include "vmguard/storage/base_images.hpp"
 #include "vmguard/storage/disk_read.hpp"
@@ -134,6 +136,8 @@ void examine_disks(const Examined& vm, std::vector<wire::VmFault>& faults,
             lock_waits.insert({vm.uuid, identity.storage, *wait});
         if (domain::is_agreed(identity, vm.disks))
             storages.insert(domain::as_agreed(identity, vm.disks).storage);
+        else if (vm.terms.are_binding)
+            continue;
         else if (identity.kind == domain::Identity::Kind::local_file)
             faults.push_back({What::own_disk, name, vm.uuid});
         else if (domain::is_another_disk(identity, vm.disks))
@@ -331,8 +335,8 @@ PreflightResult libvirt_examination(const Connection& connection, const std::vec
     const auto domains = all_domains(connection);
     if (!domains) return std::nullopt;
     Examiner examiner(connection, *domains);
-    std::vector<wire::VmFault> faults;
-    std::vector<wire::HugePageUse> huge_pages;
+    wire::Preflight preflight;
+    std::vector<wire::VmFault>& faults = preflight.faults;
     std::set<std::string> storages;
     std::set<wire::LockWait> lock_waits;
     std::set<wire::GuestLink> links;
@@ -344,11 +348,17 @@ PreflightResult libvirt_examination(const Connection& connection, const std::vec
         examiner.examine_name(vm, faults);
         links.merge(examiner.links_of(vm));
         if (const auto kib = huge_page_kib_of(vm.definition))
-            huge_pages.push_back({vm.uuid, *kib != 0 ? *kib : storage::default_huge_page_kib()});
+            preflight.huge_pages.push_back(
+                {vm.uuid, *kib != 0 ? *kib : storage::default_huge_page_kib()});
         if (std::string why = vm.live.empty() ? "" : restart_reason(connection, vm); !why.empty())
             faults.push_back({What::needs_restart, std::move(why), vm.uuid});
         examine_disks(vm, faults, storages, lock_waits);
         examine_extra_disks(vm, faults, storages);
+        if (vm.terms.are_binding)
+            report_disks(vm,
+                         found_disks({vm.definition, state, vm.disks, vm.terms},
+                                     evidence::examination_patience),
+                         preflight);
         if (std::string missing = FirmwareState(state, vm.definition).missing(); !missing.empty())
             faults.push_back({What::no_firmware_state, std::move(missing), vm.uuid});
         const std::string passwords = vm.is_defined ? lister.passwords(vm.uuid) : "";
@@ -358,11 +368,10 @@ PreflightResult libvirt_examination(const Connection& connection, const std::vec
         for (wire::VmFault& habit : habits_of(vm)) faults.push_back(std::move(habit));
     }
     if (virConnectIsAlive(connection.get()) != 1) return std::nullopt;
-    return wire::Preflight{.faults = std::move(faults),
-                           .storages = {storages.begin(), storages.end()},
-                           .huge_pages = std::move(huge_pages),
-                           .lock_waits = {lock_waits.begin(), lock_waits.end()},
-                           .links = {links.begin(), links.end()}};
+    preflight.storages = {storages.begin(), storages.end()};
+    preflight.lock_waits = {lock_waits.begin(), lock_waits.end()};
+    preflight.links = {links.begin(), links.end()};
+    return preflight;
 }
 
 }  // namespace inquest::vmguard

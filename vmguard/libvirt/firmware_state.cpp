@@ -30,6 +30,8 @@ fs::path beside_a_disk(std::string_view xml) {
     return {};
 }
 
+std::string subject_of(const std::string& part) { return "the folder of its " + part + " state"; }
+
 std::string digest_text(const std::string& content) { return std::to_string(digest_of(content)); }
 
 }  // namespace
@@ -44,9 +46,10 @@ FirmwareState::FirmwareState(const fs::path& state, std::string_view xml)
     if (files.empty()) return;
     folder_ = folder_of_copies(state, xml);
     for (const FirmwareFile& file : files) {
-        if (is_on_shared_storage(fs::path(file.path).parent_path())) continue;
+        const bool is_shared = is_on_shared_storage(fs::path(file.path).parent_path());
         const std::string name = fmt::format("{}.{}", uuid_in(xml), file.what);
-        parts_.push_back({file.what, file.path, folder_ / name, state / "synced" / name});
+        (is_shared ? shared_parts_ : parts_)
+            .push_back({file.what, file.path, folder_ / name, state / "synced" / name});
     }
 }
 
@@ -107,16 +110,49 @@ std::string FirmwareState::missing() const {
     return fmt::format("{}", fmt::join(names, " and "));
 }
 
+/// The node where the VM ran last needs no copy, and may begin with new state.
+domain::FoundDisk FirmwareState::found(const Part& part, evidence::DiskFinder& finder,
+                                       const domain::DiskTerms& terms) const {
+    using Reach = domain::FoundDisk::Reach;
+    if (folder_.empty())
+        return {
+            .reach = Reach::local,
+            .defect = {fmt::format("its {} state is on one node alone", part.what),
+                       fmt::format("mount shared storage at {} on each node", shared_.string())}};
+    std::error_code ignored;
+    const bool has_copy = fs::exists(part.copy, ignored);
+    if (!has_copy && terms.is_home && !fs::exists(part.own, ignored)) return {};
+    if (!has_copy && !terms.is_home)
+        return {
+            .reach = Reach::shared,
+            .is_vouched = !terms.has_home && !fs::exists(part.own, ignored),
+            .defect = {fmt::format("this node finds no shared copy of its {} state", part.what),
+                       fmt::format("mount the storage that has {}, or run the VM where it ran last",
+                                   folder_.string())}};
+    domain::FoundDisk place =
+        finder.folder(subject_of(part.what), folder_ == shared_ ? folder_ : folder_.parent_path());
+    place.is_vouched = true;
+    return place;
+}
+
+std::vector<domain::FoundDisk> FirmwareState::found(evidence::DiskFinder& finder,
+                                                    const domain::DiskTerms& terms) const {
+    std::vector<domain::FoundDisk> all;
+    for (const Part& part : parts_) {
+        all.push_back(found(part, finder, terms));
+        all.back().name = all.back().subject = subject_of(part.what);
+    }
+    for (const Part& part : shared_parts_) {
+        all.push_back(finder.folder(subject_of(part.what), part.own.parent_path()));
+        all.back().is_vouched = true;
+    }
+    return all;
+}
+
 std::string FirmwareState::note() const {
-    if (parts_.empty()) return "";
-    if (!folder_.empty())
-        return fmt::format("Its firmware state (NVRAM, TPM) goes with it, by copies in {}.",
-                           folder_.string());
-    return fmt::format(
-        "Its {} state is on this node alone. Another node would start it with new state: boot "
-        "entries are lost, and BitLocker asks for its key. Mount shared storage at {} on each "
-        "node.",
-        missing(), shared_.string());
+    if (parts_.empty() || folder_.empty()) return "";
+    return fmt::format("Its firmware state (NVRAM, TPM) goes with it, by copies in {}.",
+                       folder_.string());
 }
 
 }  // namespace inquest::vmguard

@@ -6,6 +6,7 @@
 #pragma once
 
 #include "heartbeat/base/error.hpp"
+#include "vmguard/evidence/disk_finder.hpp"
 
 #include <filesystem>
 #include <optional>
@@ -24,15 +25,16 @@ class FirmwareState {
  public:
     FirmwareState(const std::filesystem::path& state, std::string_view xml);
 
-    bool has_place() const { return !folder_.empty(); }
-
     /// Both return the error, if any.
     std::optional<Error> save() const;
     std::optional<Error> restore() const;
 
     /// "NVRAM and TPM", as far as this node finds no copy of them; empty: nothing is missing.
     std::string missing() const;
-    /// For a person who guards the VM; empty where it has no such state on one host.
+    /// Where this node would take each part from.
+    std::vector<domain::FoundDisk> found(evidence::DiskFinder& finder,
+                                         const domain::DiskTerms& terms) const;
+    /// For a person who guards the VM; empty where the guard makes no copies.
     std::string note() const;
 
  private:
@@ -42,9 +44,13 @@ class FirmwareState {
         std::filesystem::path copy;    ///< on shared storage
         std::filesystem::path synced;  ///< has the digest of what this node last saved or restored
     };
+    domain::FoundDisk found(const Part& part, evidence::DiskFinder& finder,
+                            const domain::DiskTerms& terms) const;
+
     std::filesystem::path shared_;
     std::filesystem::path folder_;  ///< of the copies; empty: there is no place for them
     std::vector<Part> parts_;
+    std::vector<Part> shared_parts_;  ///< on shared storage themselves, so without copies
 };
 
 }  // namespace inquest::vmguard

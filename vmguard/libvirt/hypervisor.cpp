@@ -8,6 +8,7 @@
 #include "vmguard/libvirt/console_store.hpp"
 #include "vmguard/libvirt/examination.hpp"
 #include "vmguard/libvirt/firmware_state.hpp"
+#include "vmguard/libvirt/found_disks.hpp"
 #include "vmguard/libvirt/guest.hpp"
 #include "vmguard/libvirt/guests_service.hpp"
 #include "vmguard/libvirt/move.hpp"
@@ -152,7 +153,7 @@ Candidate candidate(const Connection& connection, const std::string& name) {
 
 std::string adopt_firmware(const FirmwareState& firmware, Guarded guarded) {
     const std::string note = firmware.note();
-    if (note.empty() || !firmware.has_place()) return note;
+    if (note.empty()) return note;
     const bool has_no_copy = guarded == Guarded::not_yet || !firmware.missing().empty();
     const auto error = has_no_copy ? firmware.save() : std::nullopt;
     if (!error) return note;
@@ -460,6 +461,12 @@ Hypervisor::Adoption LibvirtHypervisor::firmware_adopter(const std::string& defi
             passwords = lister_->passwords(uuid_defined_in(definition))] {
         return std::vector{adopt_firmware(FirmwareState(state, definition), guarded),
                            adopt_passwords(ConsoleStore(state, definition), passwords, guarded)};
+    };
+}
+
+Hypervisor::DiskSearch LibvirtHypervisor::disk_search(const std::string& definition) const {
+    return [definition, state = settings_.state] {
+        return found_disks({definition, state, {}, {.is_home = true}}, evidence::start_patience);
     };
 }
 

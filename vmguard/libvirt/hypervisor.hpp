@@ -57,6 +57,7 @@ class LibvirtHypervisor : public Hypervisor {
     StorageJob connection_test(const wire::MigrationPeer& peer) const override;
     StorageJob firmware_saver(const std::string& definition) const override;
     Adoption firmware_adopter(const std::string& definition, Guarded guarded) const override;
+    DiskSearch disk_search(const std::string& definition) const override;
     domain::ImageFinder image_finder() const override;
 
  private:

@@ -2,12 +2,14 @@
 
 #include "vmguard/libvirt/console_store.hpp"
 #include "vmguard/libvirt/firmware_state.hpp"
+#include "vmguard/libvirt/found_disks.hpp"
 #include "vmguard/libvirt/missing_media.hpp"
 #include "vmguard/libvirt/replaced_definitions.hpp"
 #include "vmguard/libvirt/xml/comparing.hpp"
 #include "vmguard/libvirt/xml/marking.hpp"
 #include "vmguard/libvirt/xml/media.hpp"
 #include "vmguard/libvirt/xml/start_failure.hpp"
+#include "vmguard/rules/disk_terms.hpp"
 #include "vmguard/storage/base_images.hpp"
 #include "vmguard/storage/identify.hpp"
 #include "vmguard/storage/presence.hpp"
@@ -45,6 +47,13 @@ ActionResult check_start_disks(const ActionRequest& request) {
         return result_of(request, Error{why}, ActionError::Kind::outdated);
     }
     return result;
+}
+
+ActionResult check_evidence(const ActionRequest& request, const std::filesystem::path& state) {
+    if (!request.terms.are_binding) return {request.action, request.uuid};
+    return check_disks(request,
+                       found_disks({request.definition, state, request.disks, request.terms},
+                                   evidence::start_patience));
 }
 
 /// The stored definition keeps its media, so a start that fails loses none.
@@ -103,6 +112,7 @@ ActionResult libvirt_start(const Connection& connection, const ActionRequest& re
     if (!before && !is_no_such_domain())
         return result_of(request, Error{libvirt_error()}, Kind::unanswered);
     if (before && virDomainIsActive(before.get()) == 1) return {request.action, request.uuid};
+    if (auto checked = check_evidence(request, state); checked.error) return checked;
     if (auto checked = check_start_disks(request); checked.error) return checked;
     if (auto restored = result_of(request, FirmwareState(state, request.definition).restore());
         restored.error)

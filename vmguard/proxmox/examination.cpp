@@ -2,14 +2,17 @@
 
 #include "heartbeat/wire/local/fault_effect.hpp"
 #include "vmguard/domain/extra_disks.hpp"
+#include "vmguard/evidence/disk_finder.hpp"
 #include "vmguard/proxmox/config/assessment.hpp"
 #include "vmguard/proxmox/config/container_group.hpp"
 #include "vmguard/proxmox/config/protection.hpp"
+#include "vmguard/proxmox/found_disks.hpp"
 #include "vmguard/proxmox/guest_links.hpp"
 #include "vmguard/proxmox/media.hpp"
 #include "vmguard/proxmox/originals.hpp"
 #include "vmguard/proxmox/runtime.hpp"
 #include "vmguard/proxmox/without_quorum.hpp"
+#include "vmguard/rules/disk_terms.hpp"
 #include "vmguard/storage/base_images.hpp"
 #include "vmguard/storage/disk_read.hpp"
 #include "vmguard/storage/identify.hpp"
@@ -246,6 +249,27 @@ void examine_huge_pages(const Guest& guest, const Assessment& now, const Assessm
     if (kib != 0) preflight.huge_pages.push_back({uuid, kib});
 }
 
+/// A disk that only a pending change adds keeps no migration away.
+void examine_evidence(const Survey& cluster, vmguard::Examined vm, const Assessment& now,
+                      const Assessment& next, wire::Preflight& preflight) {
+    if (!vm.terms.are_binding) return;
+    vm.terms = terms_in(cluster, id_of(vm.uuid), vm.terms);
+    const auto find = [&](const std::set<Place>& places) {
+        return found_disks(places, vm.terms, evidence::examination_patience);
+    };
+    std::vector<domain::FoundDisk> disks = find(now.places);
+    std::set<Place> pending;
+    std::ranges::set_difference(next.places, now.places, std::inserter(pending, pending.end()));
+    for (const domain::FoundDisk& disk : find(pending)) {
+        if (const auto why = domain::objection_to(disk, vm.terms))
+            preflight.faults.push_back(
+                {What::start_only, "after a pending change, " + why->what, vm.uuid, why->remedy});
+        else
+            disks.push_back(disk);
+    }
+    report_disks(vm, disks, preflight);
+}
+
 void examine_one(const Survey& cluster, const vmguard::Examined& examined,
                  wire::Preflight& preflight) {
     const auto add = [&](What what, const std::string& about, const std::string& remedy = "") {
@@ -273,8 +297,10 @@ void examine_one(const Survey& cluster, const vmguard::Examined& examined,
         add(What::unusable, "after a pending change, it needs " + disk + ", which does not answer",
             "revert the change, or check its storage on this node");
         examine_needs(cluster, guest.settings, now, examined.uuid, preflight);
+        examine_evidence(cluster, examined, now, now, preflight);
     } else {
         examine_needs(cluster, settings, vm, examined.uuid, preflight);
+        examine_evidence(cluster, examined, now, vm, preflight);
     }
     // The running guest still writes a disk that a pending change removes.
     for (const domain::Disk& disk : now.summary.disks) {
@@ -352,7 +378,8 @@ vmguard::Candidate candidate(Context& context, const std::string& id) {
 void examine_guest(const Survey& cluster, const vmguard::Examined& vm, wire::Preflight& preflight) {
     examine_one(cluster, vm, preflight);
     const auto is_lack = [&](const wire::VmFault& fault) {
-        return fault.vm == vm.uuid && wire::effect_of(fault.what) == wire::FaultEffect::missing;
+        return fault.vm == vm.uuid && fault.what != What::start_only &&
+               wire::effect_of(fault.what) == wire::FaultEffect::missing;
     };
     if (std::ranges::none_of(preflight.faults, is_lack) || !lacks_only_for_start(cluster, vm.uuid))
         return;

@@ -3,11 +3,13 @@
 #include "heartbeat/service/clocks.hpp"
 #include "heartbeat/service/failure.hpp"
 #include "heartbeat/service/shortage_watch.hpp"
+#include "vmguard/evidence/disk_finder.hpp"
 #include "vmguard/lanes/storage_lanes.hpp"
 #include "vmguard/proxmox/arrivals.hpp"
 #include "vmguard/proxmox/config/assessment.hpp"
 #include "vmguard/proxmox/departure.hpp"
 #include "vmguard/proxmox/examination.hpp"
+#include "vmguard/proxmox/found_disks.hpp"
 #include "vmguard/proxmox/guest.hpp"
 #include "vmguard/proxmox/host_guest.hpp"
 #include "vmguard/proxmox/lister.hpp"
@@ -272,6 +274,13 @@ class ProxmoxHypervisor final : public vmguard::Hypervisor {
     }
     Adoption firmware_adopter(const std::string&, vmguard::Guarded) const override {
         return [] { return std::vector<std::string>(); };
+    }
+
+    DiskSearch disk_search(const std::string& definition) const override {
+        return [context = context_, id = domain::parse_summary(definition).id] {
+            const Survey cluster = context->view(Instant(), Duration::zero()).cluster;
+            return found_disks(assess(cluster, id).places, {}, evidence::start_patience);
+        };
     }
 
     domain::ImageFinder image_finder() const override {

@@ -1,10 +1,12 @@
 #include "vmguard/proxmox/start.hpp"
 
 #include "heartbeat/service/clocks.hpp"
+#include "vmguard/evidence/disk_finder.hpp"
 #include "vmguard/proxmox/config/assessment.hpp"
 #include "vmguard/proxmox/config/corosync_timers.hpp"
 #include "vmguard/proxmox/departure.hpp"
 #include "vmguard/proxmox/format.hpp"
+#include "vmguard/proxmox/found_disks.hpp"
 #include "vmguard/proxmox/host_guest.hpp"
 #include "vmguard/proxmox/media.hpp"
 #include "vmguard/proxmox/rules/locks.hpp"
@@ -13,6 +15,7 @@
 #include "vmguard/proxmox/task.hpp"
 #include "vmguard/proxmox/user_tasks.hpp"
 #include "vmguard/proxmox/without_quorum.hpp"
+#include "vmguard/rules/disk_terms.hpp"
 #include "vmguard/storage/identify.hpp"
 #include "vmguard/storage/presence.hpp"
 
@@ -46,7 +49,8 @@ std::optional<Error> obstacle(const Survey& cluster, const vmguard::ActionReques
     if (cluster.guest(id).node == cluster.self) return std::nullopt;
     const Assessment vm = assess(cluster, id);
     for (const domain::Disk& disk : vm.summary.disks) {
-        if (domain::is_another_disk(storage::identify(disk.source), request.disks))
+        if (!request.terms.are_binding &&
+            domain::is_another_disk(storage::identify(disk.source), request.disks))
             return Error{disk.source.path + " is another disk on this node"};
     }
     const std::vector<domain::Defect> ties = assess_next_start(cluster, id).ties;
@@ -75,6 +79,7 @@ class Start {
         const Surveyed cluster = survey_after_cleanup(requested);
         if (!cluster) return later(cluster.error());
         if (const auto why = obstacle(*cluster, request_, id_)) return finished(why);
+        if (auto checked = check_evidence(*cluster); checked.error) return checked;
         const Guest& guest = cluster->guest(id_);
         const auto task = guest.node == cluster->self ? waiting_start(id_) : std::nullopt;
         if (const auto why = prepare_start(here_, id_, here_.file_in(*cluster), task))
@@ -104,6 +109,14 @@ class Start {
     Surveyed survey_after_cleanup(Instant requested) const {
         const Instant needed = await_cleanup(id_) ? boot_now() : requested;
         return context_.fresh(needed, context_.with_survey(survey_timeout));
+    }
+
+    vmguard::ActionResult check_evidence(const Survey& cluster) const {
+        if (!request_.terms.are_binding) return finished(std::nullopt);
+        vmguard::ActionRequest start = request_;
+        start.terms = terms_in(cluster, id_, start.terms);
+        return check_disks(start, found_disks(assess_next_start(cluster, id_).places, start.terms,
+                                              evidence::start_patience));
     }
 
     vmguard::ActionResult finished(const std::optional<Error>& error) const {
@@ -160,6 +173,7 @@ class Start {
         // This start uses the current settings, which may have a local disk that the next lack.
         cluster.guests.at(id_).pending.clear();
         if (const auto why = obstacle(cluster, request_, id_)) return finished(why);
+        if (auto checked = check_evidence(cluster); checked.error) return checked;
         if (cluster.guest(id_).kind().needs_quorum)
             return finished(Error{container_needs_quorum().line()});
         if (!summary_format()

@@ -211,7 +211,9 @@ wire::DefinitionProposal DefinitionTracker::proposal(const LocalVm& vm, const St
         next.disks.clear();
         if (is_refused) return next;
     }
-    const bool differs = definition_.unagreed || next.disks != desired.disks;
+    next.evidence = vm.evidence.value_or(desired.evidence);
+    const bool differs =
+        definition_.unagreed || next.disks != desired.disks || next.evidence != desired.evidence;
     if (!differs || current(vm).size() > step.desired.definition_bytes_max) return next;
     next.definition = current(vm);
     const Size size = step.format.size_of(next.definition);

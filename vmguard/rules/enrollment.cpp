@@ -48,8 +48,7 @@ std::string note_on(const Need& need, const domain::Identify& identify) {
     return "";
 }
 
-/// Only the definition of a running VM is sure to name its base images.
-void add_image_notes(const DriverTraits& format, const Candidate& vm,
+void add_media_notes(const DriverTraits& format, const Candidate& vm,
                      const domain::Identify& identify, std::vector<std::string>& notes) {
     for (const domain::Disk& disk : format.disks_of(vm.live.empty() ? vm.definition : vm.live)) {
         if (disk.is_drive() && identify(disk.source).kind == DiskKind::local_file)
@@ -57,13 +56,6 @@ void add_image_notes(const DriverTraits& format, const Candidate& vm,
                 "The medium in {} is a file of this node. A node that lacks it starts the VM with "
                 "an empty drive.",
                 disk.target));
-        for (const domain::Source& base : disk.backing) {
-            if (identify(base).kind != DiskKind::local_file) continue;
-            notes.push_back(fmt::format(
-                "A base image of {} is on this node alone ({}): put it on shared storage, or an "
-                "exact copy on each node.",
-                disk.target, domain::text_of(base)));
-        }
     }
 }
 
@@ -109,9 +101,21 @@ wire::VmLookupResult assess_enrollment(const DriverTraits& format, const Enrollm
     }
     for (const Need& need : format.things_needed(enrollment.candidate.definition))
         add(answer.notes, note_on(need, identify));
-    add_image_notes(format, enrollment.candidate, identify, answer.notes);
+    add_media_notes(format, enrollment.candidate, identify, answer.notes);
     add_extra_disks(format, enrollment, identify, answer);
     return answer;
+}
+
+/// A VM that an earlier release has guarded on a local disk stays guarded on that node.
+void add_evidence(const Enrollment& enrollment, const std::vector<domain::FoundDisk>& disks,
+                  wire::VmLookupResult& answer) {
+    for (const domain::FoundDisk& disk : disks) {
+        const auto lack = domain::lack_of_proof(disk);
+        const bool stays = enrollment.agreed && disk.reach == domain::FoundDisk::Reach::local &&
+                           domain::is_agreed(disk, enrollment.terms);
+        if (lack && !stays) answer.problems.push_back(lack->what + ": " + lack->remedy);
+    }
+    answer.evidence = domain::evidence_of(disks, enrollment.terms.node);
 }
 
 }  // namespace inquest::vmguard

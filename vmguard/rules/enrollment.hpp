@@ -18,10 +18,15 @@ struct Enrollment {
     domain::Claims claims;                          ///< of the guarded VMs
     bool allows_media = false;      ///< a guard of release 0.1 starts no VM that has one
     domain::Claims extra_claims{};  ///< on the extra disks of the guarded VMs, by their names
+    domain::DiskTerms terms{};      ///< without evidence, unless it is guarded already
 };
 
 /// With the piece of the definition from `offset` on.
 wire::VmLookupResult assess_enrollment(const DriverTraits& format, const Enrollment& enrollment,
                                        std::uint32_t offset, const domain::Identify& identify);
+
+/// Adds the evidence of its disks, and a problem for each that no other node could prove to have.
+void add_evidence(const Enrollment& enrollment, const std::vector<domain::FoundDisk>& disks,
+                  wire::VmLookupResult& answer);
 
 }  // namespace inquest::vmguard

@@ -1,6 +1,7 @@
 #include "vmguard/rules/examinations.hpp"
 
 #include "heartbeat/wire/local/fault_effect.hpp"
+#include "vmguard/rules/disk_terms.hpp"
 
 #include <algorithm>
 #include <array>
@@ -58,7 +59,8 @@ Examined examined_form(const LocalVm& vm) {
             .is_defined = vm.actual.has_value(),
             .autostart = is_secured && vm.actual->autostart,
             .disks = vm.desired->disks,
-            .live = vm.actual && is_ours(*vm.desired) ? vm.actual->live : ""};
+            .live = vm.actual && is_ours(*vm.desired) ? vm.actual->live : "",
+            .terms = disk_terms(vm)};
 }
 
 // ---- When ---------------------------------------------------------------------------------------
@@ -208,6 +210,12 @@ void Examinations::forget_rests(const VmUuid& uuid) {
     if (found == records_.end()) return;
     found->second.rests_until = {};
     found->second.foreseen_failures = found->second.unforeseen_failures = 0;
+}
+
+bool Examinations::is_current(const VmUuid& uuid, std::uint64_t number) const {
+    const auto found = records_.find(uuid);
+    return found != records_.end() && found->second.number == number &&
+           found->second.began >= found->second.outdated;
 }
 
 bool Examinations::predicts_failure(const VmUuid& uuid) const {

@@ -26,6 +26,10 @@ class Examinations {
     /// due.
     void step(const std::vector<const LocalVm*>& vms, Instant now, Tasks& tasks);
     void take(std::uint64_t number, const PreflightResult& found, Instant now);
+    /// The VM's definition or its terms have changed, so it is examined again.
+    void outdate(const VmUuid& uuid, Instant now) { records_[uuid].outdated = now; }
+    /// Is that examination the VM's last, and has nothing outdated it?
+    bool is_current(const VmUuid& uuid, std::uint64_t number) const;
     /// A storage of the VM has ended its silence. An examination from before may still never end.
     void note_return(const VmUuid& uuid, Instant now);
     /// A storage that has only just come up may fail a start although it answers the probes.

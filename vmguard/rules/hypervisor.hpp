@@ -12,6 +12,7 @@
 #include "heartbeat/wire/local/guard_line.hpp"
 #include "vmguard/domain/disk_read.hpp"
 #include "vmguard/domain/disks.hpp"
+#include "vmguard/domain/evidence.hpp"
 #include "vmguard/domain/identity.hpp"
 #include "vmguard/domain/rbd_image.hpp"
 
@@ -183,6 +184,7 @@ struct ActionRequest {
     wire::MigrationPaths paths{};  ///< for a move; empty: inquestd has named only `to`
     /// For a start: this guard has watched its last run, and so knows its newest disks.
     bool has_seen_last_run = false;
+    domain::DiskTerms terms{};  ///< for a start
 };
 
 struct ActionError {
@@ -192,6 +194,7 @@ struct ActionError {
         unanswered,  ///< no answer or no attempt: the next Listing shows whether it was done
         outdated,    ///< an overlay that the definition lacks has newer data than its disk
         stalled,     ///< the driver has ended a migration whose paused guest waited for its stream
+        wrong_disk,  ///< this node has not proved that it has the agreed disks
     };
     Kind kind = Kind::failed;
     std::string message;
@@ -239,6 +242,7 @@ struct Examined {
     bool autostart = false;
     std::vector<AgreedDisk> disks{};  ///< as agreed
     std::string live{};               ///< its definition as it runs here; empty: it does not
+    domain::DiskTerms terms{};
 };
 /// Nothing if the hypervisor did not complete the examination.
 using PreflightResult = std::optional<wire::Preflight>;
@@ -375,6 +379,9 @@ class Hypervisor {
     /// The same for `inquest vm guard`. Returns notes for the user; empty ones are left out.
     using Adoption = std::function<std::vector<std::string>()>;
     virtual Adoption firmware_adopter(const std::string& definition, Guarded guarded) const = 0;
+    /// For `inquest vm guard`: a job that asks the storage about all that a start would open.
+    using DiskSearch = std::function<std::vector<domain::FoundDisk>()>;
+    virtual DiskSearch disk_search(const std::string& definition) const = 0;
     /// Tests whether this hypervisor can connect to the peer's, as a migration must.
     /// The job returns the error, if any. No job: the hypervisor needs no test.
     virtual StorageJob connection_test(const wire::MigrationPeer& /*peer*/) const { return {}; }

@@ -106,6 +106,9 @@ struct LocalVm {
     std::optional<Instant> copy_permitted_at;
     StartDefinition text;
     Blockers blockers;
+    domain::DiskTerms terms;  ///< by the last DesiredState
+    /// What the ledger is to have, by an examination while the VM ran here under these terms.
+    std::optional<std::vector<DiskEvidence>> evidence;
 
     std::optional<ListedVm> actual;      ///< nothing: the hypervisor has none of that uuid
     Instant listed_at;                   ///< when the guard requested that list of domains

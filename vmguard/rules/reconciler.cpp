@@ -1,5 +1,6 @@
 #include "vmguard/rules/reconciler.hpp"
 
+#include "vmguard/rules/disk_terms.hpp"
 #include "vmguard/rules/driver_traits.hpp"
 
 #include <fmt/format.h>
@@ -171,6 +172,7 @@ void Reconciler::assign(const wire::DesiredVm& desired, const Clocks& now) {
     Entry& entry = this->entry(desired.uuid);
     LocalVm& vm = entry.vm;
     entry.forgotten.reset();
+    follow_terms(vm, desired, now.now);
     // A failed hand-over renews the ownership. The move and the phase go on under the new one.
     if (vm.is_shared() && is_ours(desired) && desired.epoch == vm.desired->epoch + 1)
         vm.desired->ownership_index = desired.ownership_index;
@@ -227,6 +229,9 @@ void Reconciler::receive(const wire::DefinitionPiece& piece, const Clocks& now) 
 
 void Reconciler::examined(std::uint64_t number, const PreflightResult& found, const Clocks& now) {
     examinations_.take(number, found, now.now);
+    for (const wire::VmEvidence& one : found ? found->evidence : std::vector<wire::VmEvidence>()) {
+        if (examinations_.is_current(one.vm, number)) entry(one.vm).vm.evidence = one.evidence;
+    }
     next_ = now.now;
 }
 
@@ -394,6 +399,9 @@ bool Reconciler::submit(Entry& entry, VmAction action, const Clocks& now, Tasks&
     if (action == VmAction::start) {
         request = entry.tracker.start(*driver_, vm);
         request.restores = vm.in<phase::Saved>() != nullptr;
+        request.terms = vm.terms;
+        // This guard has followed the disks that the ledger may still lack.
+        request.terms.is_home = vm.terms.is_home || request.has_seen_last_run;
         const auto ready = driver_->startable(request.definition, vm.uuid);
         if (!ready) {
             vm.apply(event::StartRequested{});

@@ -203,6 +203,7 @@ class Reconciler {
     std::span<const wire::MigrationPeer> ready_peers(Instant now) const;
     void expire_enrollments(Instant now);
     // reconciler_disks.cpp
+    void follow_terms(LocalVm& vm, const wire::DesiredVm& desired, Instant now);
     void follow_disks(Instant now, Tasks& tasks);
     void check_writes(Entry& entry, Instant now, Tasks& tasks);
     void claim_disks(Instant now, Tasks& tasks);

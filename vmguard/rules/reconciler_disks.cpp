@@ -1,5 +1,6 @@
 // Tracks all disks of this node: which belong to guarded VMs, which other domains write them, and
 // which of the disks that other nodes ask about are here too.
+#include "vmguard/rules/disk_terms.hpp"
 #include "vmguard/rules/overflow.hpp"
 #include "vmguard/rules/reconciler.hpp"
 
@@ -60,6 +61,15 @@ void Reconciler::check_writes(Entry& entry, Instant now, Tasks& tasks) {
     const std::vector<domain::Disk>& extra = entry.tracker.extra_disks();
     std::ranges::copy(extra.empty() ? driver_->extra_disks_of(definition) : extra,
                       std::back_inserter(disks));
+}
+
+/// An examination's verdict on the disks, and its evidence, hold only for what it was given.
+void Reconciler::follow_terms(LocalVm& vm, const wire::DesiredVm& desired, Instant now) {
+    domain::DiskTerms terms = disk_terms(desired, *desired_);
+    if (terms == vm.terms && vm.desired && vm.desired->digest == desired.digest) return;
+    vm.terms = std::move(terms);
+    vm.evidence.reset();
+    if (vm.terms.are_binding) examinations_.outdate(vm.uuid, now);
 }
 
 void Reconciler::follow_disks(Instant now, Tasks& tasks) {
@@ -137,6 +147,7 @@ std::optional<Enrollment> Reconciler::enrollment(Candidate candidate, Instant as
     if (candidate.error) return Enrollment{.candidate = std::move(candidate)};
     if (listing_.asked < asked) return std::nullopt;
     Enrollment enrollment;
+    enrollment.terms.node = desired_ ? desired_->node : "";
     for (const auto& [uuid, entry] : entries_) {
         const LocalVm& vm = entry.vm;
         if (vm.desired)
@@ -150,6 +161,7 @@ std::optional<Enrollment> Reconciler::enrollment(Candidate candidate, Instant as
         candidate.memory_mib = size.memory_mib;
         candidate.vcpus = size.vcpus;
         enrollment.agreed = vm.desired->disks;
+        enrollment.terms = disk_terms(vm);
     }
     if (!candidate.live.empty())
         candidate.definition = driver_->with_protection(

@@ -347,7 +347,8 @@ void Reconciler::finish_start(Entry& entry, const ActionResult& result, const Cl
         return vm.apply(
             event::StartFailed{{Reason::locked_disk, why, after(now.now, lock_asked_again)}});
     }
-    const bool is_lacking = vm.disk_fault || examinations_.predicts_failure(vm.uuid) ||
+    const bool is_lacking = vm.disk_fault || result.has_error(ErrorKind::wrong_disk) ||
+                            examinations_.predicts_failure(vm.uuid) ||
                             examinations_.has_storage_just_returned(vm.uuid, now.now) ||
                             driver_->names_missing_thing(result.error->message);
     if (is_lacking)

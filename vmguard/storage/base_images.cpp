@@ -17,6 +17,8 @@
 namespace inquest::storage {
 namespace {
 
+constexpr const char* data_file_key = "a data file of ";
+
 /// To open a device of this node alone, such as one of DRBD, can change its role.
 bool may_open_image(const std::string& path) {
     struct stat found {};
@@ -101,13 +103,15 @@ std::vector<domain::HostPath> base_images(const domain::Disk& disk) {
     while (!image.empty() && files.size() < depth_max) {
         const domain::Qcow2Header header = header_of(image);
         if (const std::string data = beside_image(image, header.data_file); !data.empty())
-            files.push_back({"a data file of " + disk.target, data});
+            files.push_back({data_file_key + disk.target, data});
         image = beside_image(image, header.base);
         if (!image.empty()) files.push_back({"a base image of " + disk.target, image});
         if (header.base_format != "qcow2") break;
     }
     return files;
 }
+
+bool is_data_file(const domain::HostPath& file) { return file.key.starts_with(data_file_key); }
 
 std::string newer_overlay(const domain::Disk& disk) {
     if (!disk.is_written()) return "";

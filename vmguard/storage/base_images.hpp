@@ -12,6 +12,8 @@ namespace inquest::storage {
 /// The base images and data files, down to the first one that this node cannot read. Only `format`
 /// says whether the disk has a header: the guest may write anything into a raw one.
 std::vector<domain::HostPath> base_images(const domain::Disk& disk);
+/// Of such a file. The VM may write a data file.
+bool is_data_file(const domain::HostPath& file);
 
 /// The path of the newest overlay on the disk that has later writes than the disk; empty: none.
 /// Only files count that lie beside it and differ in their suffix, as libvirt names a snapshot. Any

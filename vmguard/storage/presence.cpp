@@ -95,7 +95,7 @@ std::optional<Lack> lack_of(const domain::HostPath& file) {
                     {"Inquest cannot check " + named, "move it out of the temporary folder"}};
             if (!file.is_needed())
                 return Lack{{named + " does not exist", "provide it here, if the VM needs it"}};
-            return Lack{{named + " does not exist", "put it on shared storage, or on each node"},
+            return Lack{{named + " does not exist", "keep it on storage that all nodes share"},
                         true};
         case Presence::silent:
             return Lack{{named + " does not answer", "check its storage"}, file.is_needed()};

@@ -10,6 +10,7 @@
 #include "heartbeat/cli/client/catching_up.hpp"
 #include "heartbeat/cli/commands/life.hpp"
 #include "heartbeat/cli/commands/upgrade_all.hpp"
+#include "heartbeat/cli/commands/upgrade_disks.hpp"
 #include "heartbeat/cli/commands/upgrade_notice.hpp"
 #include "heartbeat/cli/commands/vm_drain.hpp"
 #include "heartbeat/cli/text/versions.hpp"
@@ -42,6 +43,7 @@ class Upgrade {
     wire::Exit run() {
         if (const auto done = rehearse()) return *done;
         warn_of_findings(command_);
+        warn_of_unshared_disks(command_, before_);
         warn_of_degraded_peers();
         using Step = wire::Exit (Upgrade::*)();
         const std::array<std::pair<const char*, Step>, 6> steps{{

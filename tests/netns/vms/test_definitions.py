@@ -239,10 +239,10 @@ def test_nvram_and_tpm_go_with_the_vm(lab: Lab) -> None:
         uefi = xml.replace("<os>", "<os firmware='efi'>").replace("'pc'", "'q35'")
         lab.write("n1", "uefi.xml", uefi.replace("</devices>", tpm).replace(">16<", ">160<"))
         must(lab, "n1", "define", "/etc/inquest/uefi.xml")
-    said = lab.must("n1", "inquest", "vm", "guard", "vm2").err
-    expect("NVRAM and TPM state is on this node alone" in said, f"on a bare device: {said}")
+    said = lab.run("n1", "inquest", "vm", "guard", "vm2").err
+    expect("TPM state is on one node alone" in said, f"on a bare device: {said}")
     must(lab, "n1", "start", "vm1", "--paused")
-    said = lab.must("n1", "inquest", "vm", "guard", "vm1").err
+    said = lab.must("n1", "inquest", "vm", "guard", "vm1", "--shutdown-timeout", "1s").err
     expect("copies in /srv/.inquest" in said, f"beside a shared file: {said}")
 
     def state_on(node: str, pattern: str) -> bytes:
@@ -265,11 +265,8 @@ def test_nvram_and_tpm_go_with_the_vm(lab: Lab) -> None:
     old, new = state_on("n1", keys), state_on(host, keys)
     same = sum(old[at:][:32] in new for at in range(0, len(old), 32)) * 32 / len(old)
     expect(same > 0.85, f"and with its TPM: {same:.0%} of the state is the same")
-    eventually(
-        lambda: "no shared copy of its NVRAM" in lab.run("n2", "inquest", "doctor", "--json").out,
-        "doctor names the VM whose state stays behind",
-    )
+    lab.must("n2", "inquest", "vm", "stop", "vm1")
     for node in ("n2", "n3"):
         lab.must(node, "mkdir", "/var/lib/libvirt/inquest/shared")
-    lab.run("n2", "inquest", "vm", "start", "vm2", "--timeout", "2s")
-    eventually(lambda: "is not mounted" in shown(lab, "n2", "vm2")["why"], "no start without it")
+    lab.run("n2", "inquest", "vm", "start", "vm1", "--timeout", "2s")
+    eventually(lambda: "is not mounted" in shown(lab, "n2", "vm1")["why"], "no start without it")

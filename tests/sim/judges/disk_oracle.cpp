@@ -89,6 +89,7 @@ void DiskOracle::judge_start(const World& world, std::size_t host,
                         fmt::format("{} starts on {} from {}", domain.seen.name,
                                     world.cluster().members[host].name, from)});
     };
+    if (domain.is_on_look_alike) note(violations_, "a replica of " + domain.images.front());
     if (domain.has_partial_memory)
         note(violations_, "the memory of a migration that did not finish");
     if (before.newest.empty()) return;

@@ -1,4 +1,5 @@
-// Judges `no-outdated-disk`: a VM starts from the images that it wrote last.
+// Judges `no-outdated-disk`: a VM starts from the images that it wrote last, and never from a
+// replica that has their names.
 //
 // Two things excuse an older image. A person asks for it; or the VM's node fails or is cut off
 // before it has had a few undisturbed seconds to commit the change (docs/internals/safety.md).

@@ -122,7 +122,7 @@ bool GuestHistory::meets_fault(const World& world, const VmUuid& vm) const {
     if (!owner || world.host(*owner).guard() == nullptr) return false;
     const Hypervisor& hypervisor = hypervisor_at(world, *owner);
     return of(vm).at[*owner].disks != Disks::answer || !takes_orders(world, *owner) ||
-           !hypervisor.lack(vm).empty() || !hypervisor.cut().empty() ||
+           !hypervisor.can_take(vm, images(vm)) || !hypervisor.cut().empty() ||
            is_locked_by_person(world, vm) || world.has_stale_watch(vm);
 }
 

@@ -37,7 +37,8 @@ bool may_restart(const World& world, const GuardedVm& vm) {
     const Host& machine = world.host(*target);
     if (!machine.runs() || !machine.is_up(world.now()) || machine.guard() == nullptr) return false;
     const Hypervisor& hypervisor = machine.guard()->hypervisor();
-    return !hypervisor.hangs(world.now()) && hypervisor.lack(vm.uuid).empty();
+    return !hypervisor.hangs(world.now()) &&
+           hypervisor.can_take(vm.uuid, images_of(vm.settings.definition.text()));
 }
 
 /// `acts-where-it-helps` judges a condemnation for lost storage.

@@ -145,7 +145,7 @@ bool OutageCauses::fits(const GuardedVm& vm, std::size_t host) const {
         return false;
     return machine.shutdown() == Host::Shutdown::none && takes_orders(world_, host) &&
            guests_.of(vm.uuid).at[host].disks == Disks::answer &&
-           hypervisor.lack(vm.uuid).empty() && !stays_cut_off(vm, host) &&
+           hypervisor.can_take(vm.uuid, agreed_images(vm)) && !stays_cut_off(vm, host) &&
            (vm.drift.what == VmDrift::What::none || vm.drift.member == member->id);
 }
 

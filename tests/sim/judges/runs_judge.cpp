@@ -168,7 +168,8 @@ std::vector<std::uint32_t> RunsJudge::situation_of(const World& world, const Gua
             facts.push_back(static_cast<std::uint32_t>(guest.at[host].disks));
             facts.push_back(guest.service.lack == Lack::uplink && has_uplink(world, host));
             facts.push_back(guard->hypervisor().cut().empty());
-            facts.push_back(guard->hypervisor().lack(vm.uuid).empty());
+            facts.push_back(
+                guard->hypervisor().can_take(vm.uuid, images_of(vm.settings.definition.text())));
         }
     }
     if (owner) {

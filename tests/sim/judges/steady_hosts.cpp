@@ -52,7 +52,8 @@ void SteadyHosts::sampled(const World& world) {
             continue;
         }
         const Hypervisor& hypervisor = hypervisor_at(world, host);
-        if (!hypervisor.has_bridge || hypervisor.uplink_outage().has(world.now()) ||
+        if (!hypervisor.has_bridge || hypervisor.has_look_alikes ||
+            hypervisor.uplink_outage().has(world.now()) ||
             hypervisor.memory_free_mib() < world.vms() * vm_mib ||
             truth_.is_in_maintenance(*truth_.state().member(machine.self())))
             known.inhospitable = world.now();

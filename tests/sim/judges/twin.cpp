@@ -36,7 +36,8 @@ bool may_end_guest(const Event& event) {
     if (event.verb == Verb::port_fault || event.verb == Verb::switch_fault ||
         event.verb == Verb::trunk_fault)
         return event.defect != Defect::none;
-    if (event.verb == Verb::maintenance) return event.word != "off";
+    if (event.verb == Verb::maintenance || event.verb == Verb::look_alike)
+        return event.word != "off";
     if (event.verb == Verb::uplink || event.verb == Verb::bridge) return event.word != "on";
     return std::ranges::count(harmless, event.verb) == 0;
 }

@@ -89,4 +89,12 @@ void draw_equipment(Dice& dice, Scenario& scenario, Duration length) {
     if (dice.chance(15)) draw_state_disks(dice, scenario, length);
 }
 
+void draw_look_alikes(Dice& dice, Scenario& scenario, Duration length) {
+    if (scenario.furniture.vms == 0 || !dice.chance(12)) return;
+    Event repair = fault_of_host(dice, scenario, Verb::look_alike, length);
+    repair.word = "off";
+    insert_event(scenario.events, {.verb = Verb::look_alike, .nodes = repair.nodes, .word = "on"});
+    if (dice.chance(30)) insert_event(scenario.events, repair);
+}
+
 }  // namespace inquest::sim

@@ -8,5 +8,7 @@
 namespace inquest::sim {
 
 void draw_equipment(Dice& dice, Scenario& scenario, Duration length);
+/// One host has replicas under the names of the shared disks from the start. It may be repaired.
+void draw_look_alikes(Dice& dice, Scenario& scenario, Duration length);
 
 }  // namespace inquest::sim

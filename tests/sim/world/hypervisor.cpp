@@ -4,6 +4,7 @@
 #include "tests/sim/world/vms.hpp"
 #include "vmguard/domain/restart_reason.hpp"
 #include "vmguard/libvirt/xml/marking.hpp"
+#include "vmguard/rules/disk_terms.hpp"
 
 #include <algorithm>
 
@@ -76,6 +77,7 @@ wire::Preflight Hypervisor::faults_of(const vmguard::Tasks::Examination& examina
                 {What::needs_restart, domain::container_restart_reason, vm.uuid});
         if (!has_bridge) preflight.faults.push_back({What::no_link, "br0", vm.uuid});
         preflight.links.push_back({.vm = vm.uuid, .name = "br0", .are_all_listed = true});
+        if (vm.terms.are_binding) report_disks(vm, found_disks(vm.definition, vm.disks), preflight);
         if (cut_.empty() && !storage_outage().has(now)) continue;
         for (const std::string& path : images_of(vm.definition)) {
             if (is_on_ceph(path)) continue;
@@ -211,8 +213,10 @@ std::optional<std::string> Hypervisor::start(Job& job, Moment now) {
             return "its definition has changed";
         }
     }
-    const auto find = [this](const domain::Source& source) { return identify(path_of(source)); };
-    if (const auto error = wrong_disk(request, find)) return error->message;
+    if (const auto error = check_disks(request)) {
+        job.error_kind = error->kind;
+        return error->message;
+    }
     job.defined = request.definition;
     if (std::string error = start(request.uuid, request.definition, now); !error.empty())
         return error;
@@ -269,6 +273,8 @@ void Hypervisor::end(Domain& domain, RunState as) {
 void Hypervisor::launch(Domain& domain, Moment now) {
     domain.seen.pid = ++last_pid_;
     domain.launched = now;
+    domain.is_on_look_alike = std::ranges::any_of(
+        domain.images, [this](const std::string& path) { return is_look_alike(path); });
     domain.checks = {};
 }
 

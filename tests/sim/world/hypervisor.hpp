@@ -75,7 +75,8 @@ class Hypervisor {
         bool is_blocklisted = false;  ///< Ceph has shut its process out for good
         /// Its start waits for a storage that hangs, and fails then. It is paused meanwhile.
         std::optional<Moment> opens_disks_until{};
-        bool has_sent_memory = false;  ///< to the target of a migration, and has not run since
+        bool has_sent_memory = false;   ///< to the target of a migration, and has not run since
+        bool is_on_look_alike = false;  ///< its process has opened a replica
     };
     /// Returns why the operation is refused; empty: it may go on.
     using Hook = std::function<std::optional<Error>(const vmguard::HookRequest&, Moment)>;
@@ -149,6 +150,7 @@ class Hypervisor {
     /// So many MiB for guests. Until then every VM of a world fits.
     void set_memory(std::size_t mib) { memory_mib_ = static_cast<std::uint32_t>(mib); }
     bool has_bridge = true;
+    bool has_look_alikes = false;
     bool has_multipath = false;
 
     // virsh. Each returns why it failed; empty: it is done.
@@ -178,6 +180,12 @@ class Hypervisor {
     std::vector<VmUuid> guests() const;
     domain::Identity identify(const std::string& path) const;
     bool reaches(const std::string& path) const;
+    bool is_look_alike(const std::string& path) const;
+    /// As vmguard/libvirt/found_disks.cpp.
+    std::vector<domain::FoundDisk> found_disks(const std::string& xml,
+                                               const std::vector<AgreedDisk>& agreed) const;
+    /// Why the back end refuses the disks of that start; nothing if it does not.
+    std::optional<vmguard::ActionError> check_disks(const vmguard::ActionRequest& start) const;
     /// Does it hang, lack its quorum, or hold or fail writes?
     bool is_blocked(Moment now) const {
         return hangs(now) || !has_corosync_quorum(now) || storage_outage().has(now);
@@ -205,6 +213,8 @@ class Hypervisor {
     std::uint32_t memory_free_mib() const;
     /// Why it could not take that VM for want of memory or a bridge; empty: it could.
     std::string lack(const VmUuid& uuid) const;
+    /// The same, and it must not take a VM whose images it has only replicas of.
+    bool can_take(const VmUuid& uuid, const Images& images) const;
     std::vector<Harm> take_harms() { return std::exchange(harms_, {}); }
 
  private:

@@ -1,6 +1,9 @@
 // How a simulated host reaches its storages, and what their faults do to its guests.
+#include "heartbeat/core/settings/digest.hpp"
 #include "tests/sim/world/hypervisor.hpp"
 #include "tests/sim/world/vms.hpp"
+#include "vmguard/libvirt/xml/marking.hpp"
+#include "vmguard/rules/disk_terms.hpp"
 
 #include <algorithm>
 
@@ -15,7 +18,36 @@ domain::Identity Hypervisor::identify(const std::string& path) const {
     using Kind = domain::Identity::Kind;
     if (!reaches(path)) return {};
     const std::string storage = storage_of(path);
+    if (is_look_alike(path)) return {Kind::shared, "replica of " + path, "replica of " + storage};
     return {storage == local_storage ? Kind::local_file : Kind::shared, path, storage};
+}
+
+bool Hypervisor::is_look_alike(const std::string& path) const {
+    return has_look_alikes && storage_of(path) != local_storage && !is_on_ceph(path);
+}
+
+bool Hypervisor::can_take(const VmUuid& uuid, const Images& images) const {
+    const auto is_replica = [this](const std::string& path) { return is_look_alike(path); };
+    return lack(uuid).empty() && std::ranges::none_of(images, is_replica);
+}
+
+std::vector<domain::FoundDisk> Hypervisor::found_disks(
+    const std::string& xml, const std::vector<AgreedDisk>& agreed) const {
+    std::vector<domain::FoundDisk> found;
+    for (const std::string& path : images_of(xml)) {
+        const domain::Identity identity = identify(path);
+        found.push_back(found_image(path, identity));
+        found.back().is_vouched = domain::is_agreed(identity, agreed);
+    }
+    return found;
+}
+
+std::optional<vmguard::ActionError> Hypervisor::check_disks(
+    const vmguard::ActionRequest& start) const {
+    if (start.terms.are_binding)
+        return vmguard::check_disks(start, found_disks(start.definition, start.disks)).error;
+    const auto find = [this](const domain::Source& source) { return identify(path_of(source)); };
+    return result_of(start, wrong_disk(start, find)).error;
 }
 
 void Hypervisor::cut_off(const std::vector<std::string>& storages, Moment now) {

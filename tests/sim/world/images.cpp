@@ -78,6 +78,22 @@ Images images_of(std::string_view xml) {
     return images;
 }
 
+domain::FoundDisk found_image(const std::string& path, const domain::Identity& identity) {
+    using Reach = domain::FoundDisk::Reach;
+    const std::string subject = storage_of(path);
+    if (!identity.is_known()) return {path, subject};
+    if (subject == local_storage) return {path, subject, Reach::local};
+    return {path, subject, Reach::shared, {digest_of(identity.storage)}};
+}
+
+std::vector<DiskEvidence> agreed_evidence(const Images& images) {
+    std::vector<domain::FoundDisk> found;
+    for (const std::string& path : images)
+        found.push_back(
+            found_image(path, {domain::Identity::Kind::shared, path, storage_of(path)}));
+    return domain::evidence_of(found, "");
+}
+
 std::vector<AgreedDisk> agreed_disks(const Images& images) {
     std::vector<AgreedDisk> disks;
     for (const std::string& path : images)

@@ -6,6 +6,8 @@
 
 #include "heartbeat/core/cluster/vm_state.hpp"
 #include "vmguard/domain/disks.hpp"
+#include "vmguard/domain/evidence.hpp"
+#include "vmguard/domain/identity.hpp"
 
 #include <array>
 #include <string>
@@ -46,5 +48,8 @@ std::string domain_text(const VmUuid& uuid, std::string_view name, const Images&
                         std::string_view mirror = "");
 Images images_of(std::string_view xml);
 std::vector<AgreedDisk> agreed_disks(const Images& images);
+/// The images of one storage have one subject, like the files of one folder.
+domain::FoundDisk found_image(const std::string& path, const domain::Identity& identity);
+std::vector<DiskEvidence> agreed_evidence(const Images& images);
 
 }  // namespace inquest::sim

@@ -72,11 +72,7 @@ std::optional<vmguard::ActionResult> PveDriver::step_start(Start& start) {
 std::optional<vmguard::ActionError> PveDriver::begin_start(Start& start) {
     using vmguard::ActionError;
     const proxmox::GuestFile file = guest_.last_file();
-    const auto find = [this](const domain::Source& source) {
-        return host_.hypervisor.identify(path_of(source));
-    };
-    if (const auto error = wrong_disk(start.order, find))
-        return ActionError{.message = error->message};
+    if (auto error = host_.hypervisor.check_disks(start.order)) return error;
     const auto task = file.is_here ? guest_.waiting_task() : std::nullopt;
     if (auto error = proxmox::prepare_start(guest_, vm_name(guest_.uuid()), file, task))
         return error;

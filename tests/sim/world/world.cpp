@@ -63,6 +63,10 @@ void World::begin_hosts() {
         setup_.cluster, setup_.outside, key,
         founded_vms(vms(), setup_.cluster, absent, setup_.ceph ? ceph_storage : san_storage));
     founded_.level = setup_.level;
+    for (GuardedVm& vm : founded_.vms.list) {
+        if (setup_.level >= 5)
+            vm.settings.evidence = agreed_evidence(images_of(vm.settings.definition.text()));
+    }
     const ClusterState& state = founded_;
     const Papers papers{.cluster = configuration(state), .keys = {key}, .keys_index = state.index};
     hosts_.reserve(eyes_.size());

@@ -112,6 +112,10 @@ void World::apply_to(const Event& event, std::size_t place) {
         case Verb::memory:
             if (Guard* guard = host.guard()) guard->hypervisor().set_memory(event.bytes);
             break;
+        case Verb::look_alike:
+            if (Guard* guard = host.guard())
+                guard->hypervisor().has_look_alikes = event.word == "on";
+            break;
         case Verb::bridge:
             if (Guard* guard = host.guard()) guard->hypervisor().has_bridge = event.word == "on";
             break;

@@ -152,6 +152,7 @@ std::vector<std::string> cached_disks(const std::vector<domain::Disk>& disks) {
 }
 
 std::optional<Error> wrong_disk(const ActionRequest& start, const domain::Identify& identify) {
+    if (start.terms.are_binding) return std::nullopt;
     for (const domain::Disk& disk : domain::disks_of(start.definition)) {
         if (disk.is_written() && domain::is_another_disk(identify(disk.source), start.disks))
             return Error{fmt::format(

@@ -97,6 +97,19 @@ domain::Disk host_disk(const std::string& drive, const Keys& options, const Keys
     return disk;
 }
 
+/// A storage without a path or a volume group asks a server that storage.cfg names for all nodes.
+void add_place(const Keys& storage, const std::string& volume, Assessment& vm) {
+    const std::string type = value_of(storage, "type");
+    const Source source = host_source(storage, volume);
+    if (!is_shared_storage(storage)) return;
+    if (storage.contains("vgname"))
+        vm.places.insert({.volume_group = storage.at("vgname")});
+    else if (!source.path.empty())
+        vm.places.insert(
+            {.source = source,
+             .is_mounted_by_proxmox = type == "nfs" || type == "cifs" || type == "cephfs"});
+}
+
 void add_local_resource(const std::string& name, Assessment& vm) {
     vm.local_resources += (vm.local_resources.empty() ? "" : ", ") + name;
 }
@@ -131,6 +144,8 @@ void add_drive(const Survey& cluster, const std::string& drive, const Keys& opti
     if (!is_local && on_host.kind == Source::Kind::file &&
         (type == "dir" || type == "nfs" || type == "cifs"))
         vm.image_files.emplace(name, on_host);
+    if (is_path) vm.places.insert({.source = {.kind = Source::Kind::block, .path = file}});
+    if (!is_path) add_place(storage, file.substr(file.find(':') + 1), vm);
     if (is_on(options, "ro")) {
         if (is_path) vm.host_paths.push_back(file);
         return;
@@ -150,9 +165,6 @@ void add_drive(const Survey& cluster, const std::string& drive, const Keys& opti
         vm.problems.push_back(
             {drive + " has cache=" + disk.cache + ", which may write after a failover",
              "set cache=none"});
-    if (is_path)
-        vm.notes.push_back({drive + " is " + file,
-                            "make sure that every node has this very disk under that name"});
     vm.summary.disks.push_back(disk);
 }
 
@@ -197,12 +209,13 @@ void add_host_mount(const std::string& key, const Keys& options, Assessment& con
     if (!is_on(options, "shared"))
         container.ties.push_back(
             {key + " (" + path + ") is a " + (is_device ? "device" : "folder") + " of this node",
-             "if every node has the same one, set shared=1"});
+             "if it is on storage that all nodes share, set shared=1"});
     container.host_paths.push_back(path);
     if (is_on(options, "ro")) return;
     const Source on_host{.kind = is_device ? Source::Kind::block : Source::Kind::directory,
                          .path = path};
     container.mounts.insert(on_host);
+    if (!domain::holds_no_data(path)) container.places.insert({.source = on_host});
     // Several containers may share a folder. It still counts as a disk, on a storage of its own,
     // so that a cut of the other volumes does not free a container that writes there.
     const Source folder{.kind = Source::Kind::network,
@@ -223,6 +236,7 @@ void add_volume(const Survey& cluster, const std::string& key, const Keys& optio
         container.ties.push_back(
             {key + " (" + full + ") is not on shared storage" + replication_note(storage),
              "move it with `pct move-volume`"});
+    if (!volume.starts_with("iso/")) add_place(storage, volume, container);
     if (is_on(options, "ro") || volume.starts_with("iso/")) return;
     const Source source = source_on(storage, name, volume);
     container.summary.disks.push_back({.target = key, .cache = "none", .source = source});
@@ -314,6 +328,9 @@ Assessment assess_with(const Survey& cluster, const std::string& id, const Keys&
     Assessment vm = cluster.guest(id).is_container ? assess_container(cluster, id, settings)
                                                    : assess_vm(cluster, id, settings);
     vm.extra_disks = extra_disks_of(cluster, settings);
+    for (const domain::Disk& disk : vm.extra_disks) {
+        if (!domain::is_beyond_cuts(disk)) vm.places.insert({.source = disk.source});
+    }
     vm.problems.insert(vm.problems.end(), vm.ties.begin(), vm.ties.end());
     if (cluster.in_ha.contains(id)) vm.problems.push_back(ha_conflict(cluster, id));
     if (is_on(settings, "template"))

@@ -13,6 +13,16 @@
 
 namespace inquest::proxmox {
 
+/// A file, a folder, a device or a volume group that a guest's data lie in. A node may have
+/// something else under that name.
+struct Place {
+    domain::Source source{};
+    std::string volume_group{};          ///< instead of a source
+    bool is_mounted_by_proxmox = false;  ///< from the server that storage.cfg names for all nodes
+
+    friend auto operator<=>(const Place&, const Place&) = default;
+};
+
 /// Each finding has `; ` in front of its remedy.
 struct Assessment {
     domain::Summary summary;
@@ -30,6 +40,7 @@ struct Assessment {
     /// What the host mounts writable for a container: devices, image files, folders and RBD images.
     std::set<domain::Source> mounts{};
     std::vector<domain::Disk> extra_disks{};  ///< as in domain/extra_disks.hpp
+    std::set<Place> places{};
 };
 
 Assessment assess(const Survey& cluster, const std::string& id);

@@ -1,0 +1,200 @@
+#include "vmguard/domain/evidence.hpp"
+
+#include "tests/unit/vmguard/tree.hpp"
+#include "vmguard/evidence/devices.hpp"
+#include "vmguard/evidence/disk_finder.hpp"
+#include "vmguard/evidence/marks.hpp"
+#include "vmguard/evidence/shares.hpp"
+#include "vmguard/proxmox/config/assessment.hpp"
+
+#include <doctest/doctest.h>
+
+#include <algorithm>
+#include <sstream>
+#include <sys/sysmacros.h>
+#include <thread>
+
+namespace inquest::evidence::evidence_test {
+namespace {
+
+namespace fs = std::filesystem;
+using namespace std::chrono_literals;
+using domain::DiskTerms;
+using domain::FoundDisk;
+using Reach = FoundDisk::Reach;
+
+FoundDisk found(Reach reach, std::vector<std::uint64_t> answers = {}) {
+    return {"/srv/web", "/srv", reach, std::move(answers)};
+}
+
+/// The terms on `node`, after n1 has guarded a VM on that disk.
+DiskTerms on(const char* node, const FoundDisk& guarded) {
+    return {.are_binding = true, .evidence = domain::evidence_of({guarded}, "n1"), .node = node};
+}
+
+DiskTerms at_home(DiskTerms terms) {
+    terms.is_home = true;
+    return terms;
+}
+
+TEST_CASE("evidence: only one of the agreed answers admits a disk") {
+    const FoundDisk share = found(Reach::shared, {1, 2});
+    CHECK(is_agreed(found(Reach::shared, {2, 3}), on("n2", share)));
+    for (const DiskTerms& terms : {on("n2", share), at_home(on("n1", share))}) {
+        CHECK(objection_to(found(Reach::shared, {3}), terms));
+        CHECK(objection_to(found(Reach::local), terms));
+        CHECK(objection_to(found(Reach::unknown), terms));
+        CHECK_FALSE(objection_to(found(Reach::absent), terms));
+    }
+}
+
+TEST_CASE("evidence: a local disk keeps its VM on its node") {
+    const FoundDisk local = found(Reach::local);
+    CHECK(lack_of_proof(local));
+    CHECK(is_agreed(local, on("n1", local)));
+    CHECK_FALSE(is_agreed(local, at_home(on("n2", local))));
+    // Its data may have been moved to shared storage meanwhile.
+    const FoundDisk moved = found(Reach::shared, {1});
+    CHECK(is_agreed(moved, at_home(on("n1", local))));
+    CHECK_FALSE(is_agreed(moved, on("n2", local)));
+    CHECK(renewed_evidence({moved}, at_home(on("n1", local))) == on("n1", moved).evidence);
+}
+
+TEST_CASE("evidence: without any, a VM starts where it ran last, and its owner proposes some") {
+    FoundDisk share = found(Reach::shared, {1});
+    const DiskTerms none{.are_binding = true, .node = "n1"};
+    CHECK_FALSE(is_agreed(share, none));
+    CHECK(is_agreed(share, at_home(none)));
+    CHECK(renewed_evidence({share}, at_home(none)) == on("n2", share).evidence);
+    share.is_vouched = true;
+    CHECK(is_agreed(share, none));
+}
+
+TEST_CASE("evidence: a mount that changes below a running VM changes nothing") {
+    const DiskTerms terms = at_home(on("n1", found(Reach::shared, {1})));
+    const FoundDisk gone{"/srv/web", "/srv/web"};
+    for (const FoundDisk& now : {found(Reach::shared, {2}), found(Reach::local), gone})
+        CHECK(renewed_evidence({now}, terms) == terms.evidence);
+}
+
+TEST_CASE("evidence: the owner renews a mark that was deleted") {
+    FoundDisk before = found(Reach::shared, {1}), after = found(Reach::shared, {2});
+    before.share = after.share = "fuse:nas/";
+    CHECK_FALSE(is_agreed(after, on("n2", before)));
+    CHECK(renewed_evidence({after}, at_home(on("n1", before))) == on("n1", after).evidence);
+}
+
+Share share_at(const char* path) {
+    std::istringstream mounts(
+        "20 1 8:1 / / rw - ext4 /dev/sda1 rw\n"
+        "21 20 0:40 / /nfs rw - nfs4 nas:/vms rw,addr=192.0.2.9\n"
+        "22 20 0:41 / /self rw - nfs4 localhost:/vms rw,addr=127.0.0.1\n"
+        "23 20 0:42 / /ceph rw - ceph 192.0.2.1,192.0.2.2:/volumes/a rw\n"
+        "24 20 0:43 / /moose rw - fuse.mfs mfs#master:9421 rw\n"
+        "25 20 253:2 /vms /gfs rw - gfs2 /dev/mapper/san rw\n"
+        "26 20 0:44 / /tank rw - zfs tank rw\n"
+        "27 20 0:45 / /hidden/nfs rw - nfs4 nas:/old rw,addr=192.0.2.9\n"
+        "28 20 0:46 / /hidden rw - tmpfs tmpfs rw\n");
+    return share_of(path, mounts);
+}
+
+TEST_CASE("evidence: the mount table says what can identify a folder") {
+    using Kind = Share::Kind;
+    for (const char* path : {"/var/lib/vz", "/nfs2", "/tank/a", "/hidden/nfs/a"})
+        CHECK(share_at(path).kind == Kind::local);
+    CHECK(share_at("/nfs").kind == Kind::named);
+    CHECK(share_at("/nfs").place == "/");
+    CHECK(share_at("/nfs/images/101").place == "/images/101/");
+    CHECK(share_at("/ceph/images").place == "/volumes/a/images/");
+    CHECK(share_at("/self/a").kind == Kind::nameless);
+    CHECK(share_at("/moose/a").source == "fuse.mfs:mfs#master:9421");
+    CHECK(share_at("/gfs/a").kind == Kind::on_device);
+    CHECK(share_at("/gfs/a").place == "/vms/a/");
+}
+
+TEST_CASE("evidence: no copy of a folder has its stamp, or earns a receipt") {
+    const Tree tree;
+    tree.put("share/disk", "data");
+    const fs::path share = tree.root / "share", copy = tree.root / "copy";
+    const std::uint64_t agreed = stamp_of_mark(share, "first").value();
+    CHECK(stamp_of_mark(share, "first") == agreed);
+    const std::uint64_t other = stamp_of_mark(share, "second").value();
+    CHECK_FALSE(has_receipt(share, other, agreed));
+    write_receipts(share, agreed);
+    CHECK(has_receipt(share, other, agreed));
+
+    std::this_thread::sleep_for(20ms);  // the kernel's file times advance by ticks
+    fs::copy(share, copy, fs::copy_options::recursive);
+    CHECK(stamp_of_mark(copy, "first") != agreed);
+    CHECK_FALSE(has_receipt(copy, stamp_of_mark(copy, "second").value(), agreed));
+    CHECK_FALSE(stamp_of_mark(share / "disk", "first").has_value());
+}
+
+TEST_CASE("evidence: a local base image goes by its content, and a local disk by its node") {
+    const Tree tree;
+    tree.put("base", "golden");
+    const domain::Source base{.kind = domain::Source::Kind::file, .path = tree.root / "base"};
+    CHECK(lack_of_proof(DiskFinder({}, 10s).disk(base)));
+    const FoundDisk first = DiskFinder({}, 10s).base(base);
+    CHECK_FALSE(lack_of_proof(first));
+    const DiskTerms terms = on("n2", first);
+    for (const std::string content : {"golden", "silver", "golden"}) {
+        std::this_thread::sleep_for(20ms);
+        tree.put("base", content);
+        CHECK(is_agreed(DiskFinder(terms, 10s).base(base), terms) == (content == "golden"));
+    }
+}
+
+TEST_CASE("evidence: a device without a name may have one by its parts, or by DRBD") {
+    const Tree sys;
+    const auto names = [&](unsigned first, unsigned second) {
+        return device_names(sys.root, makedev(first, second));
+    };
+    sys.put("dev/block/8:16/device/wwid", "naa.600a");
+    sys.put("dev/block/8:16/dev", "8:16");
+    sys.put("dev/block/230:0/dev", "230:0");
+    for (const std::string array : {"9:0", "9:1"}) {
+        sys.put("dev/block/" + array + "/md/uuid", "5f1c");
+        sys.link("dev/block/" + array + "/slaves/sdb", "dev/block/8:16");
+    }
+    sys.link("dev/block/9:1/slaves/zd0", "dev/block/230:0");
+    CHECK(names(230, 0).names.empty());
+    CHECK(names(9, 0).names == std::vector<std::string>{"wwn:0x600a#5f1c"});
+    CHECK(names(9, 1).names.empty());
+
+    const std::string drbd = "kernel/debug/drbd/";
+    sys.put(drbd + "resources/web/volumes/0/oldest_requests", "");
+    sys.link(drbd + "minors/3", drbd + "resources/web/volumes/0");
+    CHECK(names(147, 3).is_local);
+    sys.put(drbd + "resources/web/connections/n2/oldest_requests", "");
+    CHECK_FALSE(names(147, 3).is_local);
+    CHECK(std::ranges::count(names(147, 3).names, "drbd:web/0@n2") == 1);
+}
+
+std::vector<std::string> places_of(const std::string& file, bool is_container) {
+    proxmox::Survey cluster;
+    cluster.storages = proxmox::parse_sections(
+        "lvm: san\n\tvgname vg0\n\tshared 1\n\ndir: data\n\tpath /data\n\tshared 1\n\n"
+        "btrfs: butter\n\tpath /butter\n\tshared 1\n\nrbd: ceph\n\tpool vms\n");
+    cluster.guests["200"] = {"n1", is_container, proxmox::parse_vm_file(file)};
+    std::vector<std::string> places;
+    for (const proxmox::Place& place : proxmox::assess(cluster, "200").places)
+        places.push_back(place.volume_group + place.source.path);
+    std::ranges::sort(places);
+    return places;
+}
+
+TEST_CASE("evidence: on Proxmox VE every volume that is only called shared needs some") {
+    CHECK(places_of("efidisk0: data:200/efi.raw\nide2: data:iso/a.iso,media=cdrom\n"
+                    "scsi0: ceph:vm-200-disk-0\nscsi1: /dev/sdb\nscsi2: butter:200/a.raw,ro=1\n"
+                    "tpmstate0: san:vm-200-disk-1\n",
+                    false) == std::vector<std::string>{"/butter/images/200/a/disk.raw",
+                                                       "/data/images/200/efi.raw", "/dev/sdb",
+                                                       "vg0"});
+    CHECK(places_of("rootfs: data:200/a.raw\nmp0: /home,mp=/home,shared=1\n"
+                    "mp1: /usr/share,mp=/a,shared=1,ro=1\nmp2: san:vm-200-disk-1,mp=/b\n",
+                    true) == std::vector<std::string>{"/data/images/200/a.raw", "/home", "vg0"});
+}
+
+}  // namespace
+}  // namespace inquest::evidence::evidence_test

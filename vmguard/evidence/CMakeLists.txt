@@ -1,0 +1,3 @@
+inquest_module(inquest_evidence COLD
+               USES inquest_service inquest_storage
+               LIBS PkgConfig::SODIUM fmt::fmt Threads::Threads)

@@ -1,0 +1,68 @@
+#include "vmguard/evidence/shares.hpp"
+
+#include "vmguard/storage/mount_path.hpp"
+
+#include <algorithm>
+#include <array>
+#include <sstream>
+
+namespace inquest::evidence {
+namespace {
+
+namespace fs = std::filesystem;
+using Kind = Share::Kind;
+
+struct Mount {
+    std::string device, root, point, type, source, options;
+};
+
+/// The last mount above the path hides the earlier ones.
+Mount mount_of(const fs::path& path, std::istream& mounts) {
+    Mount found;
+    for (std::string line; std::getline(mounts, line);) {
+        Mount one;
+        std::string skipped;
+        std::istringstream(line) >> skipped >> skipped >> one.device >> one.root >> one.point;
+        const std::size_t dash = line.find(" - ");
+        one.point = storage::unescaped(one.point);
+        const bool is_above = one.point == "/" ? found.point.size() <= 1
+                                               : (path.string() + "/").starts_with(one.point + "/");
+        if (dash == std::string::npos || !is_above) continue;
+        std::istringstream(line.substr(dash)) >> skipped >> one.type >> one.source >> one.options;
+        found = one;
+    }
+    return found;
+}
+
+/// Each node may run a server of its own there.
+bool has_loopback_server(const Mount& mount) {
+    const std::string options = "," + mount.options + ",";
+    return options.find(",addr=127.") != std::string::npos ||
+           options.find(",addr=::1,") != std::string::npos;
+}
+
+Kind kind_of(const Mount& mount) {
+    constexpr std::array local{"",        "bcachefs", "btrfs",  "devtmpfs", "hugetlbfs",
+                               "overlay", "ramfs",    "rootfs", "tmpfs",    "zfs"};
+    if (mount.type == "gfs2" || mount.type == "ocfs2") return Kind::on_device;
+    if (!mount.device.starts_with("0:") || std::ranges::count(local, mount.type) > 0)
+        return Kind::local;
+    const bool is_named = mount.type == "ceph" || mount.type == "fuse.glusterfs" ||
+                          (mount.type.starts_with("nfs") && !has_loopback_server(mount));
+    return is_named ? Kind::named : Kind::nameless;
+}
+
+}  // namespace
+
+Share share_of(const fs::path& real, std::istream& mounts) {
+    const Mount mount = mount_of(real, mounts);
+    const Kind kind = kind_of(mount);
+    // CephFS has the mounted folder behind its monitors.
+    const std::size_t slash = mount.type == "ceph" ? mount.source.find('/') : std::string::npos;
+    const std::string top = slash == std::string::npos ? "" : mount.source.substr(slash);
+    const fs::path place = fs::path(top + mount.root) / real.lexically_relative(mount.point) / "";
+    return {kind, kind == Kind::nameless ? mount.type + ":" + mount.source : "",
+            place.lexically_normal()};
+}
+
+}  // namespace inquest::evidence

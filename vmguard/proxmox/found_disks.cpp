@@ -1,0 +1,32 @@
+#include "vmguard/proxmox/found_disks.hpp"
+
+#include "vmguard/evidence/disk_finder.hpp"
+
+namespace inquest::proxmox {
+
+domain::DiskTerms terms_in(const Survey& cluster, const std::string& id, domain::DiskTerms terms) {
+    terms.is_home = terms.is_home || (!terms.has_home && cluster.guest(id).node == cluster.self);
+    return terms;
+}
+
+std::vector<domain::FoundDisk> found_disks(const std::set<Place>& places,
+                                           const domain::DiskTerms& terms, Duration patience) {
+    evidence::DiskFinder finder(terms, patience);
+    std::vector<domain::FoundDisk> found;
+    for (const Place& place : places) {
+        const auto add = [&](domain::FoundDisk disk) {
+            disk.is_vouched =
+                place.is_mounted_by_proxmox && disk.reach == domain::FoundDisk::Reach::shared;
+            found.push_back(std::move(disk));
+        };
+        add(place.volume_group.empty() ? finder.disk(place.source)
+                                       : finder.volume_group(place.volume_group));
+        if (!place.source.path.ends_with(".qcow2")) continue;
+        for (const domain::FoundDisk& disk :
+             finder.below({.format = "qcow2", .source = place.source}))
+            add(disk);
+    }
+    return found;
+}
+
+}  // namespace inquest::proxmox
