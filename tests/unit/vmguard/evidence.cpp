@@ -21,6 +21,7 @@ namespace fs = std::filesystem;
 using namespace std::chrono_literals;
 using domain::DiskTerms;
 using domain::FoundDisk;
+using storage::Tree;
 using Reach = FoundDisk::Reach;
 
 FoundDisk found(Reach reach, std::vector<std::uint64_t> answers = {}) {
