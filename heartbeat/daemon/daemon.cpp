@@ -97,6 +97,7 @@ void Daemon::open_membership(Parts& parts) {
                           .identity = parts.identity,
                           .etc = parts.etc,
                           .state = parts.state,
+                          .run = parts.run,
                           .fenced = parts.run / "fenced.sock",
                           .start = std::move(parts.membership.start),
                           .agreement = std::move(parts.membership.agreement),

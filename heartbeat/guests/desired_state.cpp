@@ -3,6 +3,7 @@
 #include "heartbeat/core/cluster/handover_rules.hpp"
 #include "heartbeat/core/cluster/last_node.hpp"
 #include "heartbeat/core/cluster/power_on_rules.hpp"
+#include "heartbeat/core/cluster/saved_memory.hpp"
 #include "heartbeat/core/cluster/service_options.hpp"
 #include "heartbeat/core/cluster/unguard_rules.hpp"
 #include "heartbeat/core/cluster/vm_options.hpp"
@@ -10,6 +11,7 @@
 #include "heartbeat/guests/service_report.hpp"
 #include "heartbeat/guests/shutdown_report.hpp"
 #include "heartbeat/guests/shutdown_time.hpp"
+#include "heartbeat/guests/unguarded_runs.hpp"
 #include "heartbeat/placement/remedy.hpp"
 #include "heartbeat/placement/return_wait.hpp"
 #include "heartbeat/placement/scheduler.hpp"
@@ -178,13 +180,6 @@ wire::MigratedIn migrated_in(const GuardedVm& vm, const ThisBoot& here) {
     return vm.last_migration->is_paused ? wire::MigratedIn::paused : wire::MigratedIn::running;
 }
 
-/// `inquest vm start` clears the record.
-bool is_saved(const GuardedVm& vm) {
-    return std::ranges::any_of(vm.failures, [&](const VmFailure& one) {
-        return one.what == VmFailure::What::saved && one.epoch == vm.epoch;
-    });
-}
-
 wire::DesiredVm desired_vm_of(const ClusterState& state, const GuardedVm& vm,
                               const ThisBoot& here) {
     const AgreedMember* owner = is_owned(state, vm) ? state.member(vm.owner->member) : nullptr;
@@ -204,14 +199,17 @@ wire::DesiredVm desired_vm_of(const ClusterState& state, const GuardedVm& vm,
             .migrated_in = migrated_in(vm, here),
             .is_allowed = is_allowed_on(vm, here.self),
             .stays_off = on_shutdown(vm.settings) == OnShutdown::stay_off,
-            .is_saved = is_saved(vm),
+            .is_saved = is_hibernated(state, vm),
             .is_stopped = vm.target_role == TargetRole::stopped,
             .health = service.health,
             .health_timeout = service.health.empty() ? Duration::zero() : service.health_timeout,
             .sharing = sharing_of(vm, here),
             .disks_chosen_at = vm.disks_chosen_at,
             .evidence = vm.settings.evidence,
-            .last_node = last == nullptr ? "" : last->name};
+            .last_node = last == nullptr ? "" : last->name,
+            .has_memory = memory_node(state, vm) == here.self,
+            .is_claimed = vm.is_claimed && owner != nullptr && is_this_boot(*vm.owner, here),
+            .was_stopped = vm.was_stopped};
 }
 
 /// Lets a health check only report where a restart cannot help.
@@ -288,6 +286,10 @@ wire::VmGoal goal_of(const ClusterState& state, const GuardedVm& vm, const ThisB
     if (!is_this_boot(*vm.owner, here))
         return is_moving_to(vm, here.self) ? Goal::arrive : Goal::foreign;
     if (vm.owner->incarnation != here.incarnation) return Goal::stop;
+    if (vm.is_claimed) return Goal::stop;
+    // Maintenance spares only a node that owns nothing. The VM keeps its memory without an owner.
+    if (keeps_sleeping(state, vm) && state.member(here.self)->maintenance == Maintenance::on)
+        return Goal::stop;
     // A co-owner inherits a VM even if it does not reach the newest disks.
     if (vm.drift.what != VmDrift::What::none && vm.drift.member != here.self) return Goal::stop;
     if (shall_run_at(vm, here.self)) return Goal::run;
@@ -373,6 +375,7 @@ placement::HypervisorStatus hypervisor_status(const ClusterState& state, MemberI
                                      .vcpus = guard_status->vcpus,
                                      .reports_preflight = guard_protocol >= 2};
     if (preflight != nullptr) seen.findings = placement_findings(*preflight, state, self);
+    if (state.level >= 5) report_unguarded(guard_status->unguarded, seen.findings);
     for (const wire::VmStatus& vm : guard_status->vms) {
         if (wire::may_run(vm.state)) seen.running.push_back(vm.uuid);
     }

@@ -52,6 +52,7 @@ void VmReports::submit_pending(const ClusterState& state) {
     submit_shutdown(state);
     if (!guard_status_) return;
     submit_releases(state);
+    submit_claims(state);
     submit_failed_moves(state);
     submit_failure(state);
     submit_handovers(state);
@@ -106,14 +107,32 @@ void VmReports::submit_shutdown(const ClusterState& state) {
     if (is_shutdown_news(state, report)) announcing_ = requests_.ask(report);
 }
 
+void VmReports::submit_claims(const ClusterState& state) {
+    if (state.level < 5) return;
+    std::erase_if(claiming_, [&](const auto& one) { return !is_waiting(one.second); });
+    for (const VmUuid& uuid : guard_status_->claims) {
+        if (claiming_.size() >= pending_requests_max) return;
+        const GuardedVm* vm = state.vms.vm(uuid);
+        if (vm == nullptr || is_owned(state, *vm) || claiming_.contains(uuid) ||
+            check_owner(state, *vm, here_.self, HasCopy::yes) != EntryRefusal::none)
+            continue;
+        claiming_[uuid] = requests_.ask(VmAssigned{.uuid = uuid,
+                                                   .member = here_.self,
+                                                   .incarnation = here_.incarnation,
+                                                   .epoch = vm->epoch + 1,
+                                                   .is_claim = true});
+    }
+}
+
 void VmReports::submit_releases(const ClusterState& state) {
     std::erase_if(releasing_, [&](const auto& one) { return !is_waiting(one.second); });
     for (const wire::VmStatus& seen : guard_status_->vms) {
         if (releasing_.size() >= pending_requests_max) return;
-        // A release would void the report of a user's stop, and another node would start the VM.
+        // A release would void the report of a stop or a save, and another node would start the VM.
         const auto is_pending_stop = [&](const wire::VmFailureReport& report) {
-            return report.uuid == seen.uuid && report.what == VmFailure::What::stopped &&
-                   report.number > failures_acked_;
+            return report.uuid == seen.uuid && report.number > failures_acked_ &&
+                   (report.what == VmFailure::What::stopped ||
+                    report.what == VmFailure::What::saved);
         };
         if (releasing_.contains(seen.uuid) ||
             std::ranges::any_of(guard_status_->failures, is_pending_stop))

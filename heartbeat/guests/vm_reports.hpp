@@ -50,6 +50,7 @@ class VmReports {
  private:
     bool is_waiting(RequestId request) const;
     void submit_shutdown(const ClusterState& state);
+    void submit_claims(const ClusterState& state);
     void submit_releases(const ClusterState& state);
     void submit_failed_moves(const ClusterState& state);
     void submit_handovers(const ClusterState& state);
@@ -62,6 +63,7 @@ class VmReports {
     Requests requests_;
     DefinitionProposals proposals_;
     std::optional<wire::GuardStatus> guard_status_;
+    std::map<VmUuid, RequestId> claiming_;
     std::map<VmUuid, RequestId> releasing_;  ///< the pending requests, as are the next six
     std::map<VmUuid, RequestId> evacuating_;
     std::map<VmUuid, RequestId> ending_moves_;

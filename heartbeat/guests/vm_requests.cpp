@@ -2,6 +2,7 @@
 
 #include "heartbeat/base/shell_word.hpp"
 #include "heartbeat/core/cluster/move_rules.hpp"
+#include "heartbeat/core/cluster/saved_memory.hpp"
 #include "heartbeat/core/cluster/service_options.hpp"
 #include "heartbeat/core/cluster/unguard_rules.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
@@ -113,6 +114,7 @@ VmAnswer change_options(const wire::VmGuardChange& change, const ClusterState& s
 /// The node where the VM runs or has its newest disks; else this one, unless it is a witness.
 MemberId default_keep_node(const ClusterState& state, const GuardedVm& vm, MemberId self) {
     if (is_owned(state, vm)) return vm.owner->member;
+    if (const MemberId saved_on = memory_node(state, vm); saved_on != no_member_id) return saved_on;
     if (vm.drift.what != VmDrift::What::none && state.member(vm.drift.member) != nullptr)
         return vm.drift.member;
     const std::vector<MemberId>& allowed = vm.settings.allowed;
@@ -253,6 +255,7 @@ VmAnswer entry_for(const wire::VmTargetChange& change, const ClusterState& state
     request.from = *from;
     request.is_live_only = change.is_live_only;
     request.is_external = change.is_external;
+    request.discards_memory = change.discards_memory && vm->saved_memory.has_value();
     if (change.is_external &&
         domain::back_end_of(vm->settings.definition.text()).defines_on_each_node)
         return refused("--incoming applies only to Proxmox VE", "leave the option out");

@@ -69,6 +69,11 @@ VmSummary owned_standing(const VmOverview& overview, const GuardedVm& vm) {
                                                                          : "is lost"),
                 ""};
     const wire::VmStatus* seen = overview.view.vm(id, vm.uuid, overview.now);
+    // A backup's QEMU is paused, and its guest has not begun.
+    if (seen != nullptr && vm.is_claimed && seen->state != wire::VmState::running &&
+        seen->state != wire::VmState::unknown)
+        return {vm.target_role == TargetRole::stopped ? "stopped" : "waiting",
+                "it is being backed up on " + owner, ""};
     if (seen != nullptr && describes_ownership(*seen, vm)) return as_reported(*seen);
     const VmView::Room* room = overview.view.room(id, overview.now);
     if (room == nullptr && member != nullptr && is_exempt_from_fencing(overview.state, *member))

@@ -76,6 +76,12 @@ std::string last_failure(const api::Vm* vm) {
     return fmt::format("; last time it {} on {}", predicate(*what), last.node);
 }
 
+bool is_saved(const api::Vm* vm) {
+    return vm != nullptr && std::ranges::any_of(vm->actions, [](const api::VmRecord& action) {
+               return action.what.known() == VmFailure::What::saved;
+           });
+}
+
 void check_state(const api::Vms& all, const api::BriefVm& vm, Raised& raise) {
     Finding finding = of_vm(vm, vm.state == VmState::unknown ? "is not known to run" : "is down");
     if (vm.state == VmState::failed) {
@@ -84,7 +90,9 @@ void check_state(const api::Vms& all, const api::BriefVm& vm, Raised& raise) {
         finding.remedy = "Correct the cause, then run `" + finding.command + "`.";
     } else if (vm.state == VmState::paused) {
         finding.what = label(vm) + (vm.down ? " is down" : " is paused");
-        finding.remedy = resume_remedy(vm);
+        finding.remedy = is_saved(find_vm(all, vm.name))
+                             ? "`inquest vm start " + shell_word(vm.name) + "` restores it."
+                             : resume_remedy(vm);
     }
     // A container is `stopping` throughout a backup in stop mode.
     if (vm.down && vm.state == VmState::stopping)

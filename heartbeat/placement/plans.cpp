@@ -1,6 +1,7 @@
 #include "heartbeat/placement/plans.hpp"
 
 #include "heartbeat/core/cluster/removed_machine_rules.hpp"
+#include "heartbeat/core/cluster/saved_memory.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/core/cluster/vm_startup.hpp"
 #include "heartbeat/placement/platform_order.hpp"
@@ -115,6 +116,8 @@ Choice choose(const ClusterState& state, const Scheduler& scheduler, const Guard
     for (const std::vector<MemberId>* candidates : {&fitting, &overcommitted, &doubtful}) {
         if (!candidates->empty()) return {scheduler.best(vm, *candidates), VmBlocker::none};
     }
+    if (blocker == VmBlocker::no_node && memory_node(state, vm) != no_member_id)
+        return {no_member_id, VmBlocker::saved_memory};
     return {no_member_id, vm.drift.what == VmDrift::What::none || blocker != VmBlocker::no_node
                               ? blocker
                               : VmBlocker::drifted};
@@ -150,7 +153,8 @@ std::vector<Move> moves_of(Scheduler scheduler, const std::vector<const GuardedV
 
 std::vector<const GuardedVm*> vms_of(const ClusterState& state, MemberId member) {
     return by_priority(state, [&](const GuardedVm& vm) {
-        return is_owned(state, vm) && vm.owner->member == member;
+        return is_owned(state, vm) && vm.owner->member == member && !vm.is_claimed &&
+               !keeps_sleeping(state, vm);
     });
 }
 

@@ -44,6 +44,7 @@ SUCCESSOR = Model("successor.pml", "successor.pml", "goal of successor")
 RECOVERY = Model("recovery.pml", "recovery.pml", "goal of recovery")
 UNBEGUN = Model("unbegun.pml", "unbegun.pml", "goal of unbegun")
 SHARE = Model("share.pml", "share.pml", "goal of share")
+UNOWNED = Model("unowned.pml", "unowned.pml", "goal of unowned")
 RESTORED = Model("restored.pml", "restored.pml", "goal of restored")
 HANDOVER = Model("handover.pml", "handover.pml", "goal of handover")
 REQUESTS = Model("requests.pml", "requests.pml", "goal of requests")
@@ -135,6 +136,12 @@ CONFIGURATIONS = (
         "two nodes prove that they have one folder, while it is copied and replicated",
         (),
         model=SHARE,
+    ),
+    Configuration(
+        "unowned",
+        "a guest is guarded beside a node that has it, and is backed up there",
+        (),
+        model=UNOWNED,
     ),
     Configuration(
         "restored",
@@ -546,6 +553,12 @@ DROPPED = (
             "share", "DROP_COPY_HAS_ANOTHER_STAMP", "own_disk"),
     Dropped("other-name-needs-receipt", "X's mark is enough on a share of another name",
             "share", "DROP_OTHER_NAME_NEEDS_RECEIPT", "own_disk"),
+    Dropped("boot-holds-domains", "X starts a domain by the list of an earlier boot",
+            "unowned", "DROP_BOOT_HOLDS_DOMAINS", ONE_GUEST),
+    Dropped("stop-is-confirmed", "Y guards a stopped guest without X's answer",
+            "unowned", "DROP_STOP_IS_CONFIRMED", ONE_GUEST),
+    Dropped("backup-has-owner", "X backs a guest up without owning it",
+            "unowned", "DROP_BACKUP_HAS_OWNER", ONE_GUEST),
     Dropped("restored-hears-all", "a copy asks only a majority, itself included",
             "restored", "DROP_RESTORED_HEARS_ALL", ONE_GUEST),
     Dropped("restored-knows-log", "a copy votes by its own log",

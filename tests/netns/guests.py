@@ -12,6 +12,8 @@ from laboratory import Lab, Output
 from ticker import Tick, last_tick, twins
 
 QUIET = 1.0  # a guest that has not ticked for this long does not tick, also on a busy machine
+# After a boot the hook holds unguarded domains back until the node has heard from its cluster.
+HOLD_IS_OVER = "test -e /run/inquest/caught-up -o ! -e /var/lib/inquest/guarded"
 
 
 def virsh(lab: Lab, node: str, *words: str) -> Output:
@@ -64,6 +66,7 @@ def start_guarded(lab: Lab, node: str, guest: str, *terms: str) -> None:
         proxmox.place(lab.name, guest, node)
         lab.must(node, proxmox.tool(lab.name, guest), "start", proxmox.vm_id(guest))
     else:
+        eventually(lambda: lab.run(node, "sh", "-c", HOLD_IS_OVER).code == 0, f"{node} catches up")
         for words in (("define", f"/etc/libvirt/{guest}.xml"), ("start", guest)):
             done = virsh(lab, node, *words)
             expect(done.code == 0, f"{node}: virsh {' '.join(words)}: {done.err}")

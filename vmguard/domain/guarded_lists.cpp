@@ -43,4 +43,10 @@ bool is_intact(const GuardedLists& lists) {
            has(checksum_line("guarded-disks", *lists.disks));
 }
 
+bool has_boot_hold_ended(const std::filesystem::path& run) {
+    std::error_code ignored;
+    return std::filesystem::exists(run / caught_up_file, ignored) ||
+           std::filesystem::exists(run / override_file, ignored);
+}
+
 }  // namespace inquest::domain

@@ -5,6 +5,7 @@
 // being replaced it holds the old and the new ones.
 #pragma once
 
+#include <filesystem>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -22,5 +23,14 @@ std::string checksums_of(std::string_view vms, std::string_view disks);
 
 /// Lists without checksums, as earlier releases wrote them, are checked against each other.
 bool is_intact(const GuardedLists& lists);
+
+/// These lie in /run/inquest, and so end with the boot (vmguard/hook/boot_hold.hpp). inquestd
+/// creates the first when the lists are current, and an administrator may create the second.
+inline constexpr const char* caught_up_file = "caught-up";
+inline constexpr const char* override_file = "allow-starts";
+/// Has an empty file for each domain that the hook has held back, named by its uuid.
+inline constexpr const char* held_folder = "held";
+
+bool has_boot_hold_ended(const std::filesystem::path& run);
 
 }  // namespace inquest::domain

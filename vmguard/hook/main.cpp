@@ -7,11 +7,12 @@
 // Where no guard answers, guarded domains are refused and all others begin. Who is guarded is then
 // known by the mark in the XML, and by what inquestd wrote down last. A domain that would write a
 // disk of another, guarded VM is refused by the lists alone. While they are damaged, every domain
-// counts as guarded.
+// counts as guarded. While they are from an earlier boot, boot_hold.hpp applies.
 #include "heartbeat/base/printable.hpp"
 #include "vmguard/domain/claims.hpp"
 #include "vmguard/domain/guarded_lists.hpp"
 #include "vmguard/hook/asking.hpp"
+#include "vmguard/hook/boot_hold.hpp"
 #include "vmguard/hook/proxmox.hpp"
 #include "vmguard/rules/hook_question.hpp"
 #include "vmguard/storage/identify.hpp"
@@ -46,6 +47,8 @@ std::string asked_of_any_release(const std::string& question, const std::string&
 
 int before_libvirt_start(const char* name, const char* operation, const std::string& xml) {
     using namespace inquest::vmguard;
+    // This comes first, since inquestd may replace the lists and end the hold at any time.
+    if (!is_marked(xml) && holds_back(name, xml)) return 1;
     const inquest::domain::GuardedLists lists{text_in(guarded_list), text_in(agreed_claims),
                                               text_in(list_checksums)};
     const auto found = text_in(found_claims);

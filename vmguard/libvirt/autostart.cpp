@@ -1,5 +1,6 @@
 #include "vmguard/libvirt/autostart.hpp"
 
+#include "heartbeat/wire/bytes/binary_text.hpp"
 #include "vmguard/libvirt/xml/marking.hpp"
 
 #include <fmt/format.h>
@@ -63,6 +64,24 @@ std::vector<std::string> retry_autostart(const Connection& connection) {
     std::vector<std::string> lines;
     start_pools(connection, lines);
     start_domains(connection, lines);
+    return lines;
+}
+
+/// The hook refuses a domain that was guarded meanwhile.
+std::vector<std::string> start_held(const Connection& connection,
+                                    const std::filesystem::path& folder) {
+    const auto domains = all_domains(
+        connection, VIR_CONNECT_LIST_DOMAINS_INACTIVE | VIR_CONNECT_LIST_DOMAINS_AUTOSTART);
+    if (!domains) return {};
+    std::vector<std::string> lines;
+    std::error_code ignored;
+    for (const Domain& domain : *domains) {
+        if (!std::filesystem::remove(folder / wire::uuid_text(uuid_of(domain.get())), ignored))
+            continue;
+        const std::string name = virDomainGetName(domain.get());
+        lines.push_back(autostart_line(virDomainCreate(domain.get()) == 0, "domain", name));
+    }
+    std::filesystem::remove_all(folder, ignored);
     return lines;
 }
 

@@ -1,4 +1,5 @@
-// Repeats the part of libvirt's autostart that failed while this node was cut off from its storage.
+// Repeats the part of libvirt's autostart that failed while this node was cut off from its storage,
+// or had not caught up with its cluster.
 //
 // libvirt autostarts once in a boot, before it serves clients. A node that was fenced lifts its
 // storage cut only later, when it has rejoined the cluster.
@@ -6,6 +7,7 @@
 
 #include "vmguard/libvirt/connection.hpp"
 
+#include <filesystem>
 #include <string>
 #include <vector>
 
@@ -14,5 +16,10 @@ namespace inquest::vmguard {
 /// Starts each inactive pool with autostart, and then each unguarded domain with autostart whose
 /// last start has failed. Returns a line for the log for each.
 std::vector<std::string> retry_autostart(const Connection& connection);
+
+/// Starts the domains with autostart that the hook has held back and noted in `folder`. Removes the
+/// folder, unless libvirt does not answer.
+std::vector<std::string> start_held(const Connection& connection,
+                                    const std::filesystem::path& folder);
 
 }  // namespace inquest::vmguard

@@ -4,6 +4,7 @@
 #include "heartbeat/service/clocks.hpp"
 #include "heartbeat/service/shortage_watch.hpp"
 #include "heartbeat/wire/local/fence_line.hpp"
+#include "vmguard/domain/guarded_lists.hpp"
 #include "vmguard/libvirt/autostart.hpp"
 #include "vmguard/libvirt/console_store.hpp"
 #include "vmguard/libvirt/examination.hpp"
@@ -275,20 +276,24 @@ std::optional<Error> LibvirtHypervisor::answer(const HookRequest& question, cons
     return rules(asked);
 }
 
-/// The file stays until libvirt answers.
-void LibvirtHypervisor::autostart_if_unfenced() {
+/// The files stay until libvirt answers.
+void LibvirtHypervisor::repeat_autostarts() {
     const std::filesystem::path file = settings_.run / wire::unfenced_file;
+    const std::filesystem::path held = settings_.run / domain::held_folder;
     std::error_code error;
-    if (settings_.run.empty() || !std::filesystem::exists(file, error) ||
-        dispatcher_->will_autostart.exchange(true))
+    if (settings_.run.empty() ||
+        !(std::filesystem::exists(file, error) || std::filesystem::exists(held, error)) ||
+        !domain::has_boot_hold_ended(settings_.run) || dispatcher_->will_autostart.exchange(true))
         return;
-    examining_.take([dispatcher = dispatcher_, file, log = settings_.log](
+    examining_.take([dispatcher = dispatcher_, file, held, log = settings_.log](
                         const Connection& connection, const std::string&) {
+        const auto report = [&](const std::vector<std::string>& lines) {
+            for (const std::string& line : lines) dispatcher->post([log, line] { log(line); });
+        };
         std::error_code ignored;
-        if (connection && std::filesystem::remove(file, ignored)) {
-            for (const std::string& line : retry_autostart(connection))
-                dispatcher->post([log, line] { log(line); });
-        }
+        if (connection && std::filesystem::remove(file, ignored))
+            report(retry_autostart(connection));
+        if (connection) report(start_held(connection, held));
         dispatcher->will_autostart = false;
     });
 }
@@ -311,7 +316,7 @@ void LibvirtHypervisor::cancel_shutdown() {
 
 void LibvirtHypervisor::look() {
     if (dispatcher_->will_look.exchange(true)) return;
-    autostart_if_unfenced();
+    repeat_autostarts();
     // The lease may end while no descriptor is free for a new connection.
     if (dispatcher_->is_connected) {
         ending_.keep_connected();

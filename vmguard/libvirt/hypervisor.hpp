@@ -65,7 +65,7 @@ class LibvirtHypervisor : public Hypervisor {
     static std::vector<int> follow_events(const Connection& connection,
                                           const std::shared_ptr<Dispatcher>& dispatcher,
                                           const std::shared_ptr<DomainLister>& lister);
-    void autostart_if_unfenced();
+    void repeat_autostarts();
 
     Settings settings_;
     bool has_stopped_unguarded_ = false;

@@ -45,6 +45,7 @@ GuestFile guest_file(const Survey& cluster, const std::string& id, const Duty& d
             .is_node_fenced = duty.all && std::ranges::any_of(duty.all->off, has_file),
             .has_node_lost_disks =
                 duty.vm != nullptr && std::ranges::any_of(duty.vm->fenced_nodes, has_file),
+            .was_stopped = duty.vm != nullptr && duty.vm->was_stopped,
             .is_quorate = cluster.is_quorate,
             .is_container = guest.is_container,
             .is_in_ha = cluster.in_ha.contains(id),

@@ -41,10 +41,10 @@ Decision on_lease_lost(const LocalVm& vm) {
         case wire::WhenIsolated::stop: return runs ? power_off(why) : decision;
         case wire::WhenIsolated::pause:
             if (!runs) break;
-            // A pause cannot stop a start, a migration, or a suspended guest that may wake by
-            // itself.
+            // A pause cannot stop a start, a migration, a backup's guest that Start resumes, or a
+            // suspended guest that may wake by itself.
             if (!vm.is_active() || vm.in<phase::Migrating>() || vm.actual->needs_co_owner ||
-                vm.actual->run_state == RunState::suspended)
+                vm.actual->is_backup || vm.actual->run_state == RunState::suspended)
                 return power_off(why);
             if (vm.actual->run_state != RunState::running) break;
             decision.action = VmAction::pause;
@@ -134,7 +134,7 @@ Decision by_goal(const LocalVm& vm, const HostContext& host, const VmContext& co
     if (auto decision = since ? evicted(vm, host, *since) : std::nullopt) return *decision;
     switch (vm.desired->goal) {
         case wire::VmGoal::run: return run(vm, host, context);
-        case wire::VmGoal::stop: return stop(vm, host);
+        case wire::VmGoal::stop: return vm.desired->is_claimed ? claimed(vm, host) : stop(vm, host);
         case wire::VmGoal::foreign: return foreign(vm, host);
         case wire::VmGoal::unowned: return unowned(vm, host);
         case wire::VmGoal::leave: return leave(vm, host, context);

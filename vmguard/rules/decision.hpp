@@ -91,6 +91,9 @@ struct Decision {
 
 Decision decide(const LocalVm& vm, const HostContext& host, const VmContext& context = {});
 
+/// True if this node must own the VM for a QEMU that the guard has not started.
+bool needs_claim(const LocalVm& vm, const HostContext& host);
+
 /// The time from the ACPI shutdown request to the forced power-off. Pre: the VM has a desired
 /// state.
 Duration shutdown_timeout(const LocalVm& vm, const HostContext& host);

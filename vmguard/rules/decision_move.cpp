@@ -329,8 +329,10 @@ Decision leave_failed_storage(const LocalVm& vm, const HostContext& host) {
 
 /// A stopped VM moves by being released, which would lose its managed save image.
 Decision leave_while_off(const LocalVm& vm, const HostContext& host, const VmContext& context) {
-    // The release would overtake the report of a user's stop, and the destination would start it.
-    if (context.awaits_ledger && vm.actual && vm.actual->end == ListedVm::End::stopped)
+    // The release would overtake the report of a stop or a save, and the destination would start
+    // it.
+    if (context.awaits_ledger && vm.actual &&
+        (vm.actual->end == ListedVm::End::stopped || vm.in<phase::Saved>()))
         return {.state = State::absent, .why = "it waits for inquestd"};
     const VmMove& move = vm.desired->move.request;
     const bool keeps_memory =

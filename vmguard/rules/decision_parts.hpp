@@ -33,6 +33,9 @@ Decision release(const LocalVm& vm);
 /// overridden.
 std::optional<Decision> outside_migration_veto(const LocalVm& vm);
 
+// decision_claim.cpp
+Decision claimed(const LocalVm& vm, const HostContext& host);
+
 // decision_move.cpp
 Decision leave(const LocalVm& vm, const HostContext& host, const VmContext& context);
 /// Watches a migration until it ends, whatever the VM's goal. Pre: the phase is Migrating.

@@ -43,7 +43,7 @@ bool may_be_resumed(const LocalVm& vm, const HostContext& host) {
     // A failed hand-over has renewed the ownership.
     const bool is_renewed = is_ours(*vm.desired) && vm.record &&
                             vm.record->what == RecordedState::shared && !vm.actual->handover;
-    return host.leased && !host.condemned && (is_own_vm || is_renewed) &&
+    return host.leased && !host.condemned && !vm.actual->is_backup && (is_own_vm || is_renewed) &&
            (vm.actual->run_state == RunState::paused ||
             vm.actual->run_state == RunState::suspended);
 }

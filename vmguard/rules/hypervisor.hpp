@@ -110,6 +110,7 @@ struct ListedVm {
     std::vector<domain::Disk> extra_disks{};  ///< that its definition does not show
     bool is_storage_full = false;             ///< a disk of `storage` has no space left
     bool has_job = false;                     ///< a backup, a snapshot or the like is under way
+    bool is_backup = false;  ///< its QEMU serves the backup of a stopped VM; no guest has begun
 
     friend bool operator==(const ListedVm&, const ListedVm&) = default;
 };

@@ -104,6 +104,7 @@ struct LocalVm {
     GuestWait turn;          ///< for the guests that shut down before it
     /// When the hook last let a migration in, until a listing has shown its copy.
     std::optional<Instant> copy_permitted_at;
+    std::optional<Instant> backup_asked;  ///< when a backup last waited in the hook for a claim
     StartDefinition text;
     Blockers blockers;
     domain::DiskTerms terms;  ///< by the last DesiredState
@@ -118,6 +119,7 @@ struct LocalVm {
     bool has_crashed = false;            ///< the last listing of its process has shown that
     /// The first listing in which its present process executed.
     std::optional<Instant> running_since;
+    bool has_run_since_save = false;  ///< as far as this guard has seen
     LastWrites writes;
     StorageErrors storage;
     std::optional<wire::DiskFault> disk_fault;  ///< by the storage probes

@@ -295,6 +295,7 @@ Tasks Reconciler::step(const Clocks& now) {
     probe_storages(now.now, tasks);
     std::vector<const LocalVm*> named;
     for (auto& [uuid, entry] : entries_) {
+        follow_rest(entry.vm, now);
         check_writes(entry, now.now, tasks);
         watch_health(entry, host, tasks);
         if (machine_stop_.is_reboot) await_disks(entry.vm, host);

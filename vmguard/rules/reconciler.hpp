@@ -161,6 +161,9 @@ class Reconciler {
     // reconciler_events.cpp
     void observe(Entry& entry, const Listing& listing, const Clocks& now);
     void observe_end(Entry& entry, ListedVm::End end, const Clocks& now);
+    void follow_rest(LocalVm& vm, const Clocks& now);
+    /// True if inquestd has yet to handle such a report.
+    bool is_pending(const LocalVm& vm, VmFailure::What what) const;
     void finish_start(Entry& entry, const ActionResult& result, const Clocks& now);
     void finish_move(Entry& entry, const ActionResult& result, const Clocks& now);
     void pass_on_if_obstructed(Entry& entry, const Decision& decision, const Clocks& now);
@@ -185,6 +188,7 @@ class Reconciler {
     /// Why a VM that was unguarded may not start here yet, if that is so.
     std::optional<Error> unguard_refusal(const VmUuid& uuid) const;
     // reconciler_hook.cpp
+    std::optional<Error> admit_backup(LocalVm& vm, const Clocks& now);
     std::optional<Error> admit(Entry& entry, const HookRequest& request, const Clocks& now);
     // reconciler_shutdown.cpp
     void announce(Instant now, Tasks& tasks);

@@ -70,12 +70,18 @@ End end_of(const LocalVm& vm, const Listing& listing) {
     return gone == listing.vanished.end() ? End::unknown : gone->second;
 }
 
+/// True if the ledger and the hypervisor both have the VM's saved memory, and it is still unused.
+bool has_current_memory(const LocalVm& vm) {
+    return vm.desired && vm.desired->has_memory && !vm.has_run_since_save && vm.actual &&
+           vm.actual->has_saved_memory;
+}
+
 /// The hypervisor forgets the reason of an end when it restarts, and the ledger does not.
 bool is_saved_here(const LocalVm& vm, End end) {
     const bool has_run_here =
         vm.desired && vm.record && vm.record->ownership_index == vm.desired->ownership_index;
     return has_run_here && vm.actual && vm.actual->has_saved_memory &&
-           (end == End::saved || vm.desired->is_saved);
+           (end == End::saved || vm.desired->is_saved || has_current_memory(vm));
 }
 
 /// False if an orderly end may result from a request of the previous guard.
@@ -227,15 +233,19 @@ void Reconciler::observe_end(Entry& entry, End end, const Clocks& now) {
     // A start that has ended with its guard is no crash, and this guard repeats it.
     const bool has_never_run = std::exchange(entry.is_start_lost, false) && end == End::unknown;
     const bool is_unexpected = is_expected_to_run(vm.phase) && !shutdown_began_;
-    if (is_unexpected && is_saved_here(vm, end)) {
-        report(vm, What::saved, "", now);
+    if (is_expected_to_run(vm.phase) && is_saved_here(vm, end)) {
+        // A second report would undo a request to start the VM.
+        if (!has_current_memory(vm)) report(vm, What::saved, "", now);
+        vm.has_run_since_save = false;
         return vm.apply(event::SeenSaved{});
     }
     if (has_never_run) return vm.apply(event::SeenEnded{});
     const bool is_witnessed =
         is_by_person(vm) && !(end == End::shut_down && may_obey_old_press(entry, now));
-    const bool shall_run = vm.desired && (vm.desired->goal == wire::VmGoal::run ||
-                                          vm.desired->goal == wire::VmGoal::leave);
+    const bool shall_run =
+        vm.desired &&
+        (vm.desired->goal == wire::VmGoal::run || vm.desired->goal == wire::VmGoal::leave ||
+         (vm.desired->is_claimed && is_pending(vm, What::started)));
     const std::string unhealthy = take_health_cause(entry, end);
     const ListedVm::Fault fault = std::exchange(entry.fault, ListedVm::Fault::none);
     const bool is_by_fault =
@@ -267,6 +277,20 @@ void Reconciler::observe_end(Entry& entry, End end, const Clocks& now) {
     vm.apply(event::SeenEnded{std::move(next)});
 }
 
+/// The ledger keeps saved memory and a claim until it learns that the guest has begun.
+void Reconciler::follow_rest(LocalVm& vm, const Clocks& now) {
+    if (!vm.desired || !is_ours(*vm.desired)) return;
+    if (vm.is_active() && surely_executes(vm)) vm.has_run_since_save = true;
+    if (!vm.is_active() && vm.in<phase::Stopped>() && has_current_memory(vm))
+        vm.apply(event::SeenSaved{});
+    if (is_pending(vm, What::started)) return;
+    if (vm.desired->has_memory && vm.has_run_since_save)
+        report(vm, What::started, "it is no longer hibernated", now);
+    else if (vm.desired->is_claimed && vm.is_active() && vm.is_state_fresh() &&
+             !vm.actual->is_backup && !vm.actual->is_silent && !vm.has_crashed)
+        report(vm, What::started, "outside Inquest, while it was stopped", now);
+}
+
 // ---- Reports ------------------------------------------------------------------------------------
 
 void Reconciler::report(const LocalVm& vm, What what, const std::string& why, const Clocks& now) {
@@ -278,6 +302,12 @@ void Reconciler::report(const LocalVm& vm, What what, const std::string& why, co
     if (failures_.size() >= wire::reported_failures_max && spare != failures_.end())
         failures_.erase(spare);
     failures_.push_back({++last_failure_, vm.uuid, vm.desired->epoch, what, wall, why});
+}
+
+bool Reconciler::is_pending(const LocalVm& vm, What what) const {
+    return std::ranges::any_of(failures_, [&](const wire::VmFailureReport& one) {
+        return one.uuid == vm.uuid && one.what == what;
+    });
 }
 
 phase::Waiting Reconciler::fail(Entry& entry, What what, const std::string& why,

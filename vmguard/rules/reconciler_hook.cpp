@@ -98,11 +98,8 @@ std::optional<Error> Reconciler::answer(const HookRequest& request, const Clocks
             // The VM may have written to its disks since the save.
             return Error{"its disks may have changed since its memory was saved"};
         case HookRequest::Operation::backup:
-            if (has_daemon_ && is_desired &&
-                found->second.vm.desired->goal == wire::VmGoal::unowned)
-                return std::nullopt;
-            return Error{
-                "it is not stopped: back it up in snapshot mode, or after inquest vm stop"};
+            if (has_daemon_ && is_desired) return admit_backup(found->second.vm, now);
+            return Error{"inquestd has not said whose it is: see `inquest status`"};
         case HookRequest::Operation::prepare: break;
     }
     if (!desired_) return Error{"inquestd has not said yet whose it is: see `inquest status`"};
@@ -111,6 +108,24 @@ std::optional<Error> Reconciler::answer(const HookRequest& request, const Clocks
             "this node's ledger does not know it; if it is a clone, or no longer guarded: " +
             driver_->unmark_command()};
     return admit(found->second, request, now);
+}
+
+/// Proxmox's Start resumes the QEMU of a backup without a hook, so from level 5 on it needs an
+/// owner.
+std::optional<Error> Reconciler::admit_backup(LocalVm& vm, const Clocks& now) {
+    const wire::DesiredVm& desired = *vm.desired;
+    if (desired.goal != wire::VmGoal::unowned && !desired.is_claimed)
+        return Error{"it is not stopped: back it up in snapshot mode, or after inquest vm stop"};
+    if (desired_->level < 5) return std::nullopt;
+    vm.backup_asked = now.now;
+    const HostContext host = host_context(now);
+    if (!desired.is_claimed || vm.is_desired_stale() || vm.is_ending(desired.ownership_index))
+        return Error{"this node must own it for its backup: see `inquest explain " + vm.name + "`"};
+    if (!host.leased || host.condemned || host.shutdown_began)
+        return Error{"this node has no lease, or is shutting down"};
+    vm.changed = now.now;
+    vm.writes.mark_in_flight();
+    return std::nullopt;
 }
 
 /// libvirt asks twice for a VM that migrates in: `migrate`, then `prepare`. A start asks only the

@@ -109,6 +109,7 @@ wire::GuardStatus Reconciler::status(const Clocks& now) const {
     for (const auto& [uuid, entry] : entries_) {
         if (entry.vm.is_guarded() && entry.vm.might_be_active()) status.guests = RunningVms::some;
         reserve_for_start(status.memory, entry.vm, *driver_);
+        if (needs_claim(entry.vm, host)) status.claims.push_back(uuid);
         if (const auto step =
                 is_in_handover(entry.vm) ? decide_on(entry, host).handover : std::nullopt)
             status.handovers.push_back(handover_report(entry.vm, *step));
@@ -120,10 +121,10 @@ wire::GuardStatus Reconciler::status(const Clocks& now) const {
         if (status.vms.back().epoch != 0)
             status.services.push_back(service_of(entry.vm, decision, entry.health));
     }
-    status.unguarded_vms =
-        static_cast<std::uint16_t>(std::ranges::count_if(listing_.vms, [&](const ListedVm& vm) {
-            return is_active(vm.run_state) && !is_guarded(vm.uuid);
-        }));
+    for (const ListedVm& vm : listing_.vms) {
+        if (!is_active(vm.run_state) || is_guarded(vm.uuid)) continue;
+        if (++status.unguarded_vms <= guarded_vms_max) status.unguarded.push_back(vm.uuid);
+    }
     // What is unknown counts as running.
     if (!last_listed_) status.unguarded_vms = 1;
     // Before the first DesiredState the guard does not know which VMs are guarded.

@@ -70,7 +70,7 @@ Phase on(ShuttingDown down, const SeenEnded&) {
 }
 Phase on(PoweringOff off, const SeenEnded&) { return Stopped{std::move(off.how)}; }
 
-template <OneOf<Starting, Running, Migrating, MoveFailed> P>
+template <OneOf<Stopped, Starting, Running, Migrating, MoveFailed> P>
 Phase on(P, const SeenSaved&) {
     return Saved{};
 }

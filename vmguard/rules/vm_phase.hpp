@@ -98,7 +98,7 @@ struct PoweringOff {
     std::string how{};
 };
 
-/// An administrator has saved its memory. It has run nowhere since, as this node still owns it.
+/// An administrator has saved its memory. It has run nowhere since: no other node has owned it.
 struct Saved {};
 
 /// An administrator has migrated it without the guard, so it may run on a host that the cluster

@@ -92,11 +92,34 @@ Identity of_folder(const fs::path& sys, const fs::path& link) {
     return whole(Kind::local_device, local_name(attribute(folder / "dev")));
 }
 
+/// DRBD lists its local replica as the device below it.
+bool is_folder_built_in(const fs::path& link) {
+    std::error_code error;
+    const fs::path folder = fs::canonical(link, error);
+    const std::string name = folder.filename();
+    if (error || name.starts_with("drbd")) return false;
+    if (fs::exists(folder / "partition", error)) return is_folder_built_in(folder.parent_path());
+    bool is_stacked = false;
+    for (const auto& slave : fs::directory_iterator(folder / "slaves", error)) {
+        if (!is_folder_built_in(slave.path())) return false;
+        is_stacked = true;
+    }
+    const auto lies_on = [&](const char* bus) {
+        return folder.string().find(bus) != std::string::npos;
+    };
+    return is_stacked || name.starts_with("zd") || lies_on("/ata") || lies_on("/usb") ||
+           (lies_on("/pci") && lies_on("/nvme/"));
+}
+
 }  // namespace
 
 Identity device_identity(const fs::path& sys, const std::string& numbers) {
     const Identity identity = of_folder(sys, sys / "dev/block" / numbers);
     return identity.is_known() ? identity : whole(Kind::local_device, local_name(numbers));
+}
+
+bool is_built_in(const fs::path& sys, const std::string& numbers) {
+    return is_folder_built_in(sys / "dev/block" / numbers);
 }
 
 std::string local_name(const std::string& numbers) {

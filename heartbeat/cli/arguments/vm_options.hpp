@@ -23,12 +23,11 @@ struct VmOptions {
     bool has_timeout = false;  ///< --timeout was typed, so nothing prolongs the wait
     std::string timeout = "2m";
 
-    std::string file;             ///< apply; "-" is standard input
-    bool check = false;           ///< apply
-    bool prune = false;           ///< apply
-    bool keep_unlisted = false;   ///< apply
-    bool assume_stopped = false;  ///< apply
-    bool with_state = false;      ///< export
+    std::string file;            ///< apply; "-" is standard input
+    bool check = false;          ///< apply
+    bool prune = false;          ///< apply
+    bool keep_unlisted = false;  ///< apply
+    bool with_state = false;     ///< export
 };
 
 }  // namespace inquest::cli

@@ -124,13 +124,8 @@ std::optional<wire::ErrorReply> execute_plan(Command command, vm_file::Plan& pla
 }
 
 void warn_about_new_vms(const Command& command, const vm_file::Plan& plan) {
-    vm_file::Values names;
-    for (const vm_file::Step& step : plan.steps) {
-        if (step.action == vm_file::Action::guard) names.push_back(step.after.name);
-    }
-    if (names.empty()) return;
-    if (const auto vms = api::ask<api::Vms>(command.run))
-        say(guard_warnings(join(names, " or "), *vms));
+    if (std::ranges::count(plan.steps, vm_file::Action::guard, &vm_file::Step::action) == 0) return;
+    if (const auto vms = api::ask<api::Vms>(command.run)) say(reserve_warning(*vms));
 }
 
 }  // namespace

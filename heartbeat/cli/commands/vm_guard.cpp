@@ -22,7 +22,6 @@
 #include "heartbeat/vm_options/whole_request.hpp"
 #include "heartbeat/wire/bus/released_sentences.hpp"
 #include "heartbeat/wire/local/vm_definitions.hpp"
-#include "vmguard/proxmox/config/survey.hpp"
 
 #include <algorithm>
 #include <array>
@@ -37,6 +36,8 @@ namespace {
 
 /// A change of options does not wait longer for this node's hypervisor.
 constexpr const char* hypervisor_awaited = "5s";
+/// A host that has just started its daemons reports within this time.
+constexpr const char* reports_awaited = "8s";
 
 std::vector<std::string> texts_of(const Json& object, const char* name) {
     std::vector<std::string> texts;
@@ -56,6 +57,17 @@ Or<Json> domain(const Command& command, const std::string& what, Waiting& waitin
         if (!waiting.goes_on("inquest-guardd, which asks the hypervisor of this node"))
             return tl::unexpected(
                 waiting.ended(what, "see `journalctl -u inquest-guardd`", wire::Exit::failed));
+    }
+}
+
+/// As domain(), with a moment for the other hosts to report that a stopped VM does not run there.
+Or<Json> confirmed_domain(const Command& command, const std::string& what, Waiting& waiting) {
+    Waiting patience(reports_awaited);
+    for (;;) {
+        Or<Json> found = domain(command, what, waiting);
+        if (!found || list_of(*found, "may_run_on").empty() || waiting.left() < patience.left() ||
+            !patience.goes_on("the other hosts to report their VMs"))
+            return found;
     }
 }
 
@@ -159,22 +171,9 @@ Or<Agreed> agree_on_all(const Command& command, wire::VmGuardChange change,
     }
 }
 
-/// Who is away hears of it after its next boot, when its libvirt may have started a copy by itself.
-std::string untold(const std::string& name, const api::Vms& vms) {
-    std::string nodes;
-    for (const api::Room& room : vms.rooms) {
-        if (room.role == Role::witness || room.ready) continue;
-        nodes += (nodes.empty() ? "" : ", ") + room.node;
-    }
-    // A guest of Proxmox VE has one file in the cluster.
-    if (nodes.empty() || proxmox::is_installed()) return "";
-    return "Not notified yet: " + nodes + ". If libvirt has " + name +
-           " there too, disable its autostart there before the next boot: it would run twice.\n";
-}
-
-std::string advice(const VmOptions& typed, const api::Vm& vm, const api::Vms& vms) {
+std::string advice(const VmOptions& typed, const api::Vm& vm) {
     const std::string& name = typed.name;
-    std::string text = untold(name, vms) + placement_warnings(vm);
+    std::string text = placement_warnings(vm);
     if (vm.wanted == TargetRole::stopped)
         text += "It is stopped: `inquest vm start " + shell_word(name) + "` starts it.\n";
     const auto health = typed.patch.find("health");
@@ -250,10 +249,6 @@ bool warn_about_kept_limit(const Command& command, const vm_options::Texts& patc
     return true;
 }
 
-std::string guard_warnings(const std::string& names, const api::Vms& vms) {
-    return untold(names, vms) + reserve_warning(vms);
-}
-
 wire::Exit run_vm_guard(const Command& command) {
     const std::string& name = command.vm.name;
     const Or<Json> here = ledger(command);
@@ -279,7 +274,7 @@ wire::Exit run_vm_guard(const Command& command) {
     Or<Descriptor> turn = take_turn(command, what, waiting);
     if (!turn) return refused(turn.error());
     Waiting briefly(hypervisor_awaited);
-    const Or<Json> found = domain(command, what, sets_options ? briefly : waiting);
+    const Or<Json> found = confirmed_domain(command, what, sets_options ? briefly : waiting);
     const bool is_options_only = sets_options && keeps_definition(*known, before->node, found);
     std::vector<std::string> notes;
     if (!is_options_only) {
@@ -312,7 +307,7 @@ wire::Exit run_vm_guard(const Command& command) {
     for (const std::string& note : notes) say(note + "\n");
     const auto after = ask<api::Vms>(command);
     const api::Vm* vm = after ? find_vm(*after, name) : nullptr;
-    if (vm != nullptr) say(advice(command.vm, *vm, *after) + reserve_warning(*after));
+    if (vm != nullptr) say(advice(command.vm, *vm) + reserve_warning(*after));
     return wire::Exit::healthy;
 }
 

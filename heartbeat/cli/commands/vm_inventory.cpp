@@ -47,9 +47,6 @@ Or<VmInventory> VmInventory::read(const Command& command, const std::string& wha
     VmInventory inventory;
     inventory.cluster_ = vm_file::cluster_in(*reply);
     inventory.reply_ = *reply;
-    // A guest of Proxmox VE has one file in the cluster, and so no stale copies.
-    if (command.vm.assume_stopped || proxmox::is_installed())
-        inventory.cluster_.uncertain_hosts.clear();
     if (!proxmox::is_installed()) return inventory;
     proxmox::Surveyed survey = proxmox::survey_in_time();
     if (!survey)
@@ -138,11 +135,12 @@ Or<config::Complaints> VmInventory::locate(const Command& command, vm_file::Vms&
         const Or<Json> found = look_up_vm(about_vm);
         if (!found) return tl::unexpected(found.error());
         location.is_running = flag_of(*found, "running");
+        for (const Json& host : list_of(*found, "may_run_on")) {
+            if (host.is_string()) location.may_run_on.push_back(host.get<std::string>());
+        }
         if (is_undefined(*found)) location.node.clear();
         // The faults of what may be a stale copy must not block the file.
-        const bool may_be_stale =
-            flag_of(*found, "there") && !location.is_running && !cluster_.uncertain_hosts.empty();
-        if (location.node.empty() || may_be_stale) continue;
+        if (location.node.empty() || !location.may_run_on.empty()) continue;
         if (auto complaint = obstacle(command, vm, *found))
             complaints.push_back(std::move(*complaint));
     }

@@ -205,7 +205,8 @@ Or<std::vector<EndedMove>> Mover::attempt(const std::vector<Move>& moves, Yields
             .node = move.to,
             .from = (yields == Yields::yes || command_.vm.incoming) && has_terms_ ? move.from : "",
             .is_live_only = !may_restart(move),
-            .is_external = command_.vm.incoming};
+            .is_external = command_.vm.incoming,
+            .discards_memory = command_.verb == Verb::vm_move && command_.vm.restart};
         const Or<Agreed> agreed = yields == Yields::no
                                       ? agree(command_, change, what, waiting)
                                       : agree(command_, change, what, waiting,

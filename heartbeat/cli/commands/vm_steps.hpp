@@ -25,8 +25,6 @@ Or<Agreed> set_vm_options(const Command& command, const vm_options::Chosen& befo
                           const vm_options::Chosen& after);
 /// Warns and returns true if the cluster has held back the restart limit of an agreed patch.
 bool warn_about_kept_limit(const Command& command, const vm_options::Texts& patch);
-/// Lines about absent nodes and a lack of room, once the VMs of these `names` are guarded.
-std::string guard_warnings(const std::string& names, const api::Vms& vms);
 Or<Agreed> unguard_vm(const Command& command);
 
 /// Returns when the cluster has agreed on it.

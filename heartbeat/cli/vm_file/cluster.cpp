@@ -58,8 +58,6 @@ Cluster cluster_in(const api::Vms& reply) {
     for (const api::Room& room : reply.rooms) {
         if (room.role == Role::witness) continue;
         cluster.hosts.push_back(room.node);
-        if (room.node != cluster.self && room.unguarded_vms != 0)
-            cluster.uncertain_hosts.push_back(room.node);
     }
     for (const api::Vm& vm : reply.vms) {
         const bool is_in_transit = vm.moving_to || vm.state == api::VmState::starting ||

@@ -19,14 +19,12 @@ struct CurrentVm {
 struct Location {
     std::string node;  ///< that defines it; empty: not this one
     bool is_running = false;
+    Values may_run_on{};  ///< it is stopped here, and these hosts run it or do not report
 };
 
 struct Cluster {
     std::string self;
     Values hosts{};  ///< the members that may run VMs
-    /// Other hosts that run unguarded VMs or do not report. A stopped VM of this node may run
-    /// there.
-    Values uncertain_hosts{};
     std::map<std::string, CurrentVm> guarded{};
     std::map<std::string, Location> unguarded{};
 };

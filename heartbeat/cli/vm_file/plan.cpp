@@ -83,11 +83,10 @@ class Planner {
         else if (found.node != cluster_.self)
             defer(vm.name, found.node,
                   "is not guarded, since it is on " + found.node + "; apply the file there");
-        else if (!found.is_running && !cluster_.uncertain_hosts.empty())
+        else if (!found.may_run_on.empty())
             defer(vm.name, cluster_.self,
                   "is not guarded, since it is stopped here and may run on " +
-                      join(cluster_.uncertain_hosts, " or ") +
-                      "; apply the file there first, then here with --assume-stopped");
+                      join(found.may_run_on, " or ") + "; apply the file there first");
         else
             return true;
         return false;

@@ -18,6 +18,7 @@
 #include "heartbeat/core/cluster/power_on_rules.hpp"
 #include "heartbeat/core/cluster/recovery_rules.hpp"
 #include "heartbeat/core/cluster/removed_machine_rules.hpp"
+#include "heartbeat/core/cluster/saved_memory.hpp"
 #include "heartbeat/core/cluster/self_fencing_rules.hpp"
 #include "heartbeat/core/cluster/stored_settings.hpp"
 #include "heartbeat/core/cluster/successor_rules.hpp"
@@ -384,6 +385,7 @@ Refusal make(ClusterState& state, const ClusterEntry& entry) {
             if (!std::is_same_v<Body, Founded> && !state.founded()) return Refusal::not_founded;
             const Refusal refusal = make(state, body);
             if (raises_level && state.level >= 4) date_invitations(state, entry.wall_seconds);
+            if (raises_level && state.level >= 5) adopt_saved_memory(state);
             if (refusal == Refusal::none) settle_handovers(state);
             if (refusal != Refusal::none || !shapes_configuration<Body>) return refusal;
             return sound(state) ? Refusal::none : Refusal::invalid_state;

@@ -4,6 +4,7 @@
 #include "heartbeat/core/cluster/fence_planning.hpp"
 #include "heartbeat/core/cluster/move_rules.hpp"
 #include "heartbeat/core/cluster/power_off_rules.hpp"
+#include "heartbeat/core/cluster/saved_memory.hpp"
 #include "heartbeat/core/cluster/stored_settings.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/core/cluster/vm_startup.hpp"
@@ -313,12 +314,15 @@ class Teller {
             return fmt::format("the move of {} to {} is cancelled", vm->name,
                                name(vm->destination));
         return fmt::format(
-            "{} is requested to run{}", name(request.uuid),
-            request.destination == no_member_id ? "" : " on " + name(request.destination));
+            "{} is requested to run{}{}", name(request.uuid),
+            request.destination == no_member_id ? "" : " on " + name(request.destination),
+            request.discards_memory ? lost_memory(request.uuid, request.destination) : "");
     }
     std::string operator()(const VmAssigned& given) const {
-        return fmt::format("{} belongs to {}, epoch {}{}", name(given.uuid), name(given.member),
-                           given.epoch, given.is_early ? "; a VM of its --after is not up" : "");
+        return fmt::format("{} belongs to {}, epoch {}{}{}{}", name(given.uuid), name(given.member),
+                           given.epoch, given.is_early ? "; a VM of its --after is not up" : "",
+                           given.is_claim ? ", for a backup or a guest that runs there" : "",
+                           lost_memory(given.uuid, given.member));
     }
     std::string operator()(const VmReleased& released) const {
         if (released.migrated_to != no_member_id)
@@ -474,6 +478,13 @@ class Teller {
     std::string name(const VmUuid& uuid) const {
         const GuardedVm* vm = before_.vms.vm(uuid);
         return vm == nullptr ? std::string("an unguarded VM") : vm->name;
+    }
+
+    /// Empty unless the VM has saved memory that a start on `next` does not restore.
+    std::string lost_memory(const VmUuid& uuid, MemberId next) const {
+        const GuardedVm* vm = before_.vms.vm(uuid);
+        if (vm == nullptr || !vm->saved_memory || memory_node(before_, *vm) == next) return "";
+        return "; its saved memory on " + name(vm->saved_memory->member) + " is given up";
     }
 
     const ClusterState& before_;

@@ -35,6 +35,10 @@ bool is_hibernated(const ClusterState& state, const GuardedVm& vm) {
     return memory_node(state, vm) != no_member_id && report_of_save(vm) != nullptr;
 }
 
+bool keeps_sleeping(const ClusterState& state, const GuardedVm& vm) {
+    return state.level >= 5 && is_hibernated(state, vm);
+}
+
 void adopt_saved_memory(ClusterState& state) {
     for (GuardedVm& vm : state.vms.list) {
         if (!vm.saved_memory && is_owned(state, vm) && is_saved_by_owner(vm))

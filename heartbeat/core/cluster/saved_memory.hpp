@@ -13,6 +13,9 @@ MemberId memory_node(const ClusterState& state, const GuardedVm& vm);
 /// True if its memory is saved, and no start has been requested since.
 bool is_hibernated(const ClusterState& state, const GuardedVm& vm);
 
+/// True if it is hibernated at level 5 or later. No drain or recovery moves it.
+bool keeps_sleeping(const ClusterState& state, const GuardedVm& vm);
+
 /// At the rise to level 5: records the memory that owners have saved before.
 void adopt_saved_memory(ClusterState& state);
 

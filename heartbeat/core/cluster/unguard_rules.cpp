@@ -1,6 +1,7 @@
 #include "heartbeat/core/cluster/unguard_rules.hpp"
 
 #include "heartbeat/core/cluster/lists.hpp"
+#include "heartbeat/core/cluster/saved_memory.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
 
 #include <algorithm>
@@ -21,6 +22,8 @@ EntryRefusal check_keep_node(const ClusterState& state, const GuardedVm& vm, Mem
     const bool has_drifted = vm.drift.what != VmDrift::What::none;
     if (has_drifted && vm.drift.member != id && state.member(vm.drift.member) != nullptr)
         return EntryRefusal::drifted;
+    const MemberId saved_on = memory_node(state, vm);
+    if (saved_on != no_member_id && saved_on != id) return EntryRefusal::memory_elsewhere;
     // To forget an older VM would leave its definitions behind.
     return state.vms.unguarded.size() < guarded_vms_max ? EntryRefusal::none
                                                         : EntryRefusal::no_room;
@@ -29,7 +32,9 @@ EntryRefusal check_keep_node(const ClusterState& state, const GuardedVm& vm, Mem
 UnguardedVm unguarded(const ClusterState& state, const GuardedVm& vm, MemberId keep_node) {
     UnguardedVm record{
         .uuid = vm.uuid, .name = vm.name, .index = state.index, .keep_node = keep_node};
-    if (vm.drift.member != keep_node) record.definition = vm.settings.definition;
+    // A new definition would discard the saved memory.
+    if (vm.drift.member != keep_node && memory_node(state, vm) != keep_node)
+        record.definition = vm.settings.definition;
     for (const AgreedMember& member : state.members) {
         if (has_hypervisor(member)) record.pending.push_back(member.id);
     }
@@ -79,7 +84,7 @@ void forget_in_unguarded(GuardedVms& vms, MemberId gone) {
 }
 
 bool may_be_migrating(const ClusterState& state, const GuardedVm& vm) {
-    return is_owned(state, vm) && vm.destination != no_member_id &&
+    return is_owned(state, vm) && !vm.is_claimed && vm.destination != no_member_id &&
            vm.destination != vm.owner->member;
 }
 

@@ -6,6 +6,7 @@
 #include "heartbeat/core/cluster/last_node.hpp"
 #include "heartbeat/core/cluster/move_rules.hpp"
 #include "heartbeat/core/cluster/removed_machine_rules.hpp"
+#include "heartbeat/core/cluster/saved_memory.hpp"
 #include "heartbeat/core/cluster/vm_options.hpp"
 
 #include <algorithm>
@@ -111,6 +112,9 @@ Refusal change_target(const ClusterState& state, GuardedVm* vm, const VmTargetSe
     const bool chooses_disks = entry.discard_drift && (had_drifted || state.level >= 5);
     if (chooses_disks) vm->drift = {};
     if (chooses_disks && state.level >= 5) vm->disks_chosen_at = state.index;
+    const bool discards_memory = entry.discards_memory && entry.destination != no_member_id &&
+                                 vm->saved_memory && vm->saved_memory->member != entry.destination;
+    if (discards_memory) vm->saved_memory.reset();
     const bool is_there = is_owned(state, *vm) && vm->owner->member == entry.destination;
     if (entry.destination != no_member_id && !is_there) {
         if (entry.target_role != TargetRole::running) return Refusal::malformed;
@@ -121,8 +125,8 @@ Refusal change_target(const ClusterState& state, GuardedVm* vm, const VmTargetSe
     std::vector<VmFailure> failures = failures_after(state, *vm, entry);
     const bool is_retry =
         entry.target_role == TargetRole::running && (failures != vm->failures || chooses_disks);
-    const bool is_by_hand =
-        state.level >= 3 && entry.target_role == TargetRole::running && !is_owned(state, *vm);
+    const bool is_by_hand = state.level >= 3 && entry.target_role == TargetRole::running &&
+                            (!is_owned(state, *vm) || vm->is_claimed);
     // `vm move --restart` may follow a live move to the same node.
     const bool changes_method = state.level >= 3 && destination != no_member_id &&
                                 vm->move.is_live_only != entry.is_live_only;
@@ -142,6 +146,41 @@ Refusal change_target(const ClusterState& state, GuardedVm* vm, const VmTargetSe
     vm->last_stop.clear();
     if (destination != no_member_id) vm->home = home_of(state, *vm);
     vm->failures = std::move(failures);
+    return Refusal::none;
+}
+
+/// The memory cannot follow a move that began before the save.
+void record_save(const ClusterState& state, GuardedVm& vm) {
+    vm.saved_memory = SavedMemory{vm.owner->member};
+    if (vm.destination != no_member_id)
+        end_move(state, vm, FailedMove::Cause::needs_restart, "its saved memory cannot move");
+}
+
+/// The guest runs, so its saved memory is used up. Under a claim a user has started it.
+void record_start(GuardedVm& vm) {
+    vm.saved_memory.reset();
+    std::erase_if(vm.failures,
+                  [](const VmFailure& one) { return one.what == VmFailure::What::saved; });
+    if (!std::exchange(vm.is_claimed, false)) return;
+    vm.target_role = TargetRole::running;
+    vm.stops_with_cluster = false;
+    vm.destination = no_member_id;
+    vm.move = {};
+    vm.failures.clear();
+}
+
+/// The QEMU is there or about to be, whether the VM should run or not. The release of the claim
+/// leaves a requested start as it was.
+Refusal claim(const ClusterState& state, GuardedVm& vm, const VmAssigned& entry) {
+    const Refusal refusal = check_owner(state, vm, entry.member, HasCopy::yes);
+    if (refusal != Refusal::none) return refusal;
+    const AgreedMember* member = state.member(entry.member);
+    if (member->incarnation != entry.incarnation) return Refusal::old_incarnation;
+    const MemberId destination = vm.destination;
+    vm.last_migration.reset();
+    begin_ownership(state, vm, {entry.member, entry.incarnation, member->boot_tag});
+    vm.destination = destination;
+    vm.is_claimed = true;
     return Refusal::none;
 }
 
@@ -203,6 +242,8 @@ void clear_fenced_ownerships(ClusterState& state, MemberId member) {
         const bool is_its = vm.owner && vm.owner->member == member;
         if (!is_its || !is_owner_fenced(state, vm)) continue;
         note_last_node(state, vm);
+        if (vm.saved_memory) vm.saved_memory->is_lost = memory_node(state, vm) == no_member_id;
+        vm.is_claimed = false;
         vm.owner.reset();
     }
 }
@@ -245,10 +286,12 @@ EntryRefusal check_owner(const ClusterState& state, const GuardedVm& vm, MemberI
     if (member->boot_tag == 0) return Refusal::old_incarnation;
     if (member->condemnation) return Refusal::condemned;
     if (member->pending_fence) return Refusal::being_fenced;
-    const bool is_new_here = has_copy == HasCopy::no;
+    const MemberId saved_on = memory_node(state, vm);
+    const bool resumes = saved_on == id && !is_hibernated(state, vm);
+    const bool is_new_here = has_copy == HasCopy::no && !resumes;
     if (is_new_here && awaits_predecessor(state, *member, vm)) return Refusal::predecessor;
     if (is_new_here && member->maintenance == Maintenance::on) return Refusal::in_maintenance;
-    if (member->role == Role::witness || (is_new_here && !is_allowed_on(vm, id)))
+    if (member->role == Role::witness || (is_new_here && saved_on != id && !is_allowed_on(vm, id)))
         return Refusal::not_allowed;
     // A boot opens no watchdog in a disarmed cluster.
     const bool is_excused = state.armed == Armed::no && member->enforcement != Enforcement::on;
@@ -257,13 +300,19 @@ EntryRefusal check_owner(const ClusterState& state, const GuardedVm& vm, MemberI
         !is_confirmed_by_devices(member->fence))
         return Refusal::unconfirmed;
     const bool reaches_disks = vm.drift.what == VmDrift::What::none || vm.drift.member == id;
-    return reaches_disks ? Refusal::none : Refusal::drifted;
+    if (!reaches_disks) return Refusal::drifted;
+    const bool leaves_memory = is_new_here && saved_on != no_member_id && saved_on != id;
+    return leaves_memory ? Refusal::memory_elsewhere : Refusal::none;
 }
 
 void begin_ownership(const ClusterState& state, GuardedVm& vm, const VmOwner& boot) {
     const MemberId id = boot.member;
     note_last_node(state, vm);
     if (vm.owner) vm.last_stop.clear();
+    if (memory_node(state, vm) != id) vm.saved_memory.reset();
+    vm.was_stopped = state.level >= 5 && !vm.owner &&
+                     (vm.is_started_by_hand || (vm.was_stopped && has_failed_to_start(vm)));
+    vm.is_claimed = false;
     vm.owner = VmOwner{id, boot.incarnation, boot.boot_tag, state.index};
     const auto& migration = vm.last_migration;
     if (!migration || migration->member != id || migration->epoch != vm.epoch) vm.progress.reset();
@@ -317,6 +366,7 @@ EntryRefusal assign_owner(ClusterState& state, const VmAssigned& entry) {
     if (vm == nullptr) return Refusal::no_vm;
     if (is_owned(state, *vm)) return Refusal::owned;
     if (entry.epoch != vm->epoch + 1) return Refusal::old_epoch;
+    if (entry.is_claim) return claim(state, *vm, entry);
     if (vm->target_role != TargetRole::running) return Refusal::target_stopped;
     if (vm->last_migration &&
         (vm->last_migration->member != entry.member || vm->last_migration->epoch != vm->epoch))
@@ -336,6 +386,7 @@ EntryRefusal release(ClusterState& state, const VmReleased& entry) {
     vm->owner.reset();
     vm->last_stop = entry.how;
     vm->is_released = state.level >= 3;
+    vm->is_claimed = false;
     vm->last_migration.reset();
     if (entry.migrated_to != no_member_id)
         vm->last_migration = {entry.migrated_to, entry.epoch, entry.is_paused};
@@ -356,6 +407,8 @@ EntryRefusal record_failure(ClusterState& state, const VmFailed& entry) {
                               (entry.what == What::unhealthy && state.level < 4);
     if (entry.what != What::saved && entry.what != What::undefined && entry.what != What::started)
         vm->progress.reset();
+    if (state.level >= 5 && entry.what == What::saved) record_save(state, *vm);
+    if (state.level >= 5 && entry.what == What::started) record_start(*vm);
     record(vm->failures,
            {entry.what, entry.member, entry.epoch, entry.wall_seconds, entry.why, uses_restart});
     const bool is_switched_off = entry.what == What::shut_down || entry.what == What::destroyed;

@@ -46,6 +46,8 @@ std::string fit_text(const guests::VmOverview& picture, const GuardedVm& vm,
     std::string warning;
     for (const placement::Obstacle& obstacle :
          picture.scheduler.obstacles(vm, member.id, placement::Transfer::live)) {
+        // `--restart` overrides this, and the ledger refuses any other request.
+        if (obstacle.refusal == EntryRefusal::memory_elsewhere) continue;
         const std::string text = bare_cause(picture, vm, member, obstacle);
         const bool is_waived =
             obstacle.kind == placement::Obstacle::Kind::memory &&

@@ -10,6 +10,7 @@
 #include "heartbeat/files/reading.hpp"
 #include "heartbeat/guests/service_watch.hpp"
 #include "heartbeat/guests/shutdown_time.hpp"
+#include "heartbeat/guests/unguarded_runs.hpp"
 #include "heartbeat/guests/vm_summary.hpp"
 #include "heartbeat/placement/start_order.hpp"
 #include "heartbeat/vm_options/options.hpp"
@@ -392,13 +393,20 @@ std::optional<ExplainedVm> explained_vm(const ReplyContext& k, const std::string
     return ExplainedVm{guests::summary_of(seen, *vm).state, guests::explain_vm(seen, *vm)};
 }
 
-std::string domain_reply(const wire::VmLookupResult* found) {
+std::string domain_reply(const ReplyContext& k, const wire::VmLookupResult* found) {
     if (found == nullptr) return dump({{"whole", false}});
+    std::vector<std::string> may_run_on;
+    if (const AgreementRunner* runner = k.membership.runner()) {
+        const agreement::Agreement& agreement = runner->agreement();
+        may_run_on = guests::possible_runners(agreement.state(), agreement.vm_hosts(),
+                                              k.node.roster().id(k.node.roster().self()), *found);
+    }
     return dump({{"whole", true},
                  {"name", found->name},
                  {"there", found->uuid != VmUuid{}},
                  {"uuid", wire::uuid_text(found->uuid)},
                  {"running", found->running},
+                 {"may_run_on", may_run_on},
                  {"memory_mib", found->memory_mib},
                  {"vcpus", found->vcpus},
                  {"xml_bytes", found->definition_bytes},

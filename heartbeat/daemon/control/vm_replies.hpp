@@ -43,6 +43,6 @@ struct ExplainedVm {
 std::optional<ExplainedVm> explained_vm(const ReplyContext& context, const std::string& name);
 
 /// A VM of this node's hypervisor as it would be guarded; nullptr: the guard is being asked.
-std::string domain_reply(const wire::VmLookupResult* found);
+std::string domain_reply(const ReplyContext& context, const wire::VmLookupResult* found);
 
 }  // namespace inquest::daemon

@@ -80,10 +80,11 @@ std::optional<Error> write_lists(const std::filesystem::path& state, const std::
 }  // namespace
 
 FollowedFiles::FollowedFiles(const std::filesystem::path& etc, std::filesystem::path state,
-                             std::function<void(std::string)> complain)
+                             std::filesystem::path run, std::function<void(std::string)> complain)
     : cluster_{etc / "cluster.toml", files::Readers::everybody},
       keys_{config::keys_path(etc), files::Readers::owner},
       state_(std::move(state)),
+      run_(std::move(run)),
       complain_(std::move(complain)) {}
 
 FollowedFiles::~FollowedFiles() { thread_.join(); }
@@ -120,8 +121,9 @@ void FollowedFiles::write(const ClusterState& state, const std::vector<AgreedKey
         });
 }
 
-void FollowedFiles::list_guarded(const ClusterState& state, MemberId self) {
+void FollowedFiles::list_guarded(const ClusterState& state, MemberId self, Hold hold) {
     Digest digest;
+    digest.add(static_cast<std::uint64_t>(hold));
     // The hook also refuses an unguarded VM until this node has cleaned up its definition.
     std::vector<VmUuid> pending;
     for (const UnguardedVm& vm : state.vms.unguarded) {
@@ -134,18 +136,28 @@ void FollowedFiles::list_guarded(const ClusterState& state, MemberId self) {
         for (const AgreedDisk& disk : vm.settings.disks) digest.add(disk.disk);
     }
     if (std::exchange(guarded_, digest.value()) == digest.value()) return;
-    boost::asio::post(thread_, [this, vms = state.vms, pending, number = ++lists_asked_] {
+    boost::asio::post(thread_, [this, vms = state.vms, pending, hold, number = ++lists_asked_] {
         // A newer list waits behind this one.
         if (number != lists_asked_) return;
         std::string list;
         for (const GuardedVm& vm : vms.list) list += wire::uuid_text(vm.uuid) + "\n";
         for (const VmUuid& uuid : pending) list += wire::uuid_text(uuid) + "\n";
+        // The hold begins with the boot after the first list.
+        std::error_code ignored;
+        if (!std::filesystem::exists(state_ / "guarded", ignored)) end_boot_hold();
         const auto damage = keep_damaged_lists(state_);
         if (const auto problem = write_lists(state_, list, to_text(guests::agreed_claims(vms))))
             fail(*problem);
         else if (damage)
             complain_(*damage);
+        // A full disk must not keep unguarded VMs off. The guard knows the guarded ones too.
+        if (hold == Hold::ends) end_boot_hold();
     });
+}
+
+void FollowedFiles::end_boot_hold() {
+    if (const auto problem = files::write_private(run_ / domain::caught_up_file, ""))
+        fail(*problem);
 }
 
 void FollowedFiles::note_level(const ClusterState& state) {

@@ -28,7 +28,7 @@ class FollowedFiles {
  public:
     /// `complain` gets a one-line error message, on the writer's thread.
     FollowedFiles(const std::filesystem::path& etc, std::filesystem::path state,
-                  std::function<void(std::string)> complain);
+                  std::filesystem::path run, std::function<void(std::string)> complain);
     /// Finishes the queued writes.
     ~FollowedFiles();
     FollowedFiles(const FollowedFiles&) = delete;
@@ -42,9 +42,11 @@ class FollowedFiles {
     void verify(const ClusterState& state, const std::vector<AgreedKey>& keys);
     /// `keys` are those in use, which may be more than the state holds.
     void write(const ClusterState& state, const std::vector<AgreedKey>& keys);
+    /// On the domains that may have been guarded while this node was down (hook/boot_hold.hpp).
+    enum class Hold : bool { stays, ends };
     /// Writes the list if it has changed. `state` must not be older than any earlier state of this
     /// node: a VM that is missing from the list could be started by hand after a boot.
-    void list_guarded(const ClusterState& state, MemberId self);
+    void list_guarded(const ClusterState& state, MemberId self, Hold hold);
     /// Writes the oldest release that reads this state. The packages refuse a downgrade below it.
     void note_level(const ClusterState& state);
     /// The next list_guarded() and note_level() write, whether anything has changed or not.
@@ -69,12 +71,14 @@ class FollowedFiles {
     };
 
     void fail(const Error& problem);
+    void end_boot_hold();
     void put(const std::string& cluster_toml, std::string keys);
     std::optional<Error> replace(File& file, const std::string& text);
 
     File cluster_;  ///< after expect(), only the writer's thread uses these two
     File keys_;
     std::filesystem::path state_;
+    std::filesystem::path run_;
     std::function<void(std::string)> complain_;
     std::optional<std::uint64_t> guarded_;  ///< digest of the list that was queued last
     std::optional<inquest::Level> level_;

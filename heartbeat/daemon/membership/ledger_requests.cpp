@@ -5,6 +5,7 @@
 #include "heartbeat/daemon/membership/lost_majority.hpp"
 #include "heartbeat/daemon/membership/recovering.hpp"
 #include "heartbeat/files/own_file.hpp"
+#include "heartbeat/guests/unguarded_runs.hpp"
 #include "heartbeat/reboot_reason/wall.hpp"
 #include "heartbeat/service/clocks.hpp"
 #include "heartbeat/wire/bytes/binary_text.hpp"
@@ -124,6 +125,11 @@ std::string LedgerRequests::ask(const wire::Request& request, AgreementRunner& r
                              wire::Exit::failed});
     if (const auto twin = second_copy_error(*request.change, runner))
         return wire::to_text(wire::ErrorReply{*twin, wire::Exit::failed});
+    if (const auto doubt = here.found == nullptr
+                               ? std::nullopt
+                               : guests::unconfirmed_stop(state, runner.agreement().vm_hosts(),
+                                                          identity_.self, *here.found))
+        return wire::to_text(wire::ErrorReply{*doubt, wire::Exit::failed});
     if (here.found != nullptr && last_definition_.text() != here.found->definition)
         last_definition_ = VmDefinition(here.found->definition);
     here.digested = last_definition_;

@@ -2,6 +2,7 @@
 
 #include "heartbeat/config/digest.hpp"
 #include "heartbeat/daemon/membership/startup.hpp"
+#include "heartbeat/guests/unguarded_runs.hpp"
 #include "heartbeat/service/clocks.hpp"
 
 #include <boost/asio/post.hpp>
@@ -21,7 +22,7 @@ Membership::Membership(Parts parts)
       journal_(parts.journal),
       callbacks_(std::move(parts.callbacks)),
       retry_timer_(parts.io),
-      files_(parts.etc, parts.state,
+      files_(parts.etc, parts.state, parts.run,
              [this, &io = parts.io](std::string problem) {
                  boost::asio::post(
                      io, [this, problem = std::move(problem)] { report_file_problem(problem); });
@@ -101,7 +102,7 @@ void Membership::follow_state(const ClusterState& state, StateChange change) {
     else
         callbacks_.update_guard();
     if (!is_member(state, identity_.self)) return;
-    if (runner_->agreement().is_caught_up()) files_.list_guarded(state, identity_.self);
+    if (runner_->agreement().is_caught_up()) list_guarded(state);
     files_.note_level(state);
     const config::HostConfig& before = callbacks_.config();
     const std::vector<AgreedKey> keys = runner_->agreement().keys();
@@ -121,8 +122,15 @@ void Membership::follow_state(const ClusterState& state, StateChange change) {
 void Membership::verify_files() {
     const agreement::Agreement& agreement = runner_->agreement();
     if (!is_member(agreement.state(), identity_.self)) return;
-    files_.list_guarded(agreement.state(), identity_.self);
+    list_guarded(agreement.state());
     files_.verify(agreement.state(), agreement.keys());
+}
+
+void Membership::list_guarded(const ClusterState& state) {
+    const bool is_current =
+        guests::knows_boot(state, {identity_.self, identity_.incarnation, identity_.boot_tag});
+    files_.list_guarded(state, identity_.self,
+                        is_current ? FollowedFiles::Hold::ends : FollowedFiles::Hold::stays);
 }
 
 /// Their last writes may have failed with the disk.

@@ -52,6 +52,7 @@ class Membership {
         Identity identity;
         std::filesystem::path etc;
         std::filesystem::path state;
+        std::filesystem::path run;
         std::filesystem::path fenced;  ///< the socket of inquest-fenced
         LedgerStart start;
         std::optional<agreement::Agreement> agreement;
@@ -133,6 +134,7 @@ class Membership {
  private:
     void follow_state(const ClusterState& state, StateChange change = StateChange::any);
     void verify_files();
+    void list_guarded(const ClusterState& state);
     void write_files_again();
     void report_file_problem(const std::string& problem);
     void retry_failed_writes();

@@ -9,7 +9,8 @@ import hypervisor
 import power
 import proxmox
 from check import ask, eventually, expect, needs, stays
-from guests import await_boot, hosts, start_guarded
+from guests import await_boot, expect_no_twins, hosts, start_guarded
+from lab_steps.condemnations import cut_off
 from lab_steps.output import await_words, said
 from lab_steps.proxmox import FILE, expect_no_failure, expect_stays_off, guard, settled
 from laboratory import Lab
@@ -88,6 +89,29 @@ def test_a_backup_a_rollback_and_hibernation(lab: Lab) -> None:
     lab.must("n2", "inquest", "vm", "stop", "101")
     await_words(lab, "n1", "cat /tmp/backup", "ended")
     expect(not hosts(lab, "vm1"), "the backup has not resumed a guest without an owner")
+
+
+@needs(nodes=3, vms=1, proxmox=True, members="ledger", bound=420)
+def test_start_during_the_backup_of_a_stopped_vm(lab: Lab) -> None:
+    guard(lab, "n1")
+    lab.must("n1", "inquest", "vm", "stop", "101")
+    lab.must("n1", "vzdump", "101")
+    await_words(lab, "n2", "inquest events", "for a backup")
+    eventually(lambda: not ask(lab, "n2", "vm", "show", "101")["owner"], "n1 releases it again")
+    expect_stays_off(lab)
+
+    power.launch(lab.record(), "n1", "sh -c 'vzdump 101; echo ended $?'", "/tmp/backup")
+    eventually(lambda: hosts(lab, "vm1"), "the backup has its QEMU")
+    lab.must("n1", "qm", "start", "101")
+    await_words(lab, "n1", "cat /tmp/backup", "ended 0")
+    expect(settled(lab, 2) == "n1", "the guest has begun in that QEMU")
+    shown = ask(lab, "n2", "vm", "show", "101")
+    expect((shown["owner"], shown["wanted"]) == ("n1", "running"), f"n1 owns it: {shown}")
+    expect_no_failure(lab)
+
+    cut_off(lab, "n1")
+    await_boot(lab, "vm1", 3, 180)
+    expect_no_twins(lab)
 
 
 @needs(nodes=2, vms=2, proxmox=True, members="ledger")

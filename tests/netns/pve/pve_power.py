@@ -143,7 +143,11 @@ def launch(vm: str, conf: Options, options: Options) -> None:
 
 
 def start_under_lock(vm: str, options: Options) -> None:
-    is_hibernated = load(vm, options.get("migratedfrom", NODE)).get("lock") == "suspended"
+    lock = load(vm, options.get("migratedfrom", NODE)).get("lock")
+    if lock == "backup" and pid_of(vm):  # the guest begins in the backup's QEMU, without a hook
+        qmp(vm, "cont")
+        return
+    is_hibernated = lock == "suspended"
     conf = unlocked(vm, options | ({"skiplock": "1"} if is_hibernated else {}))
     if pid_of(vm):
         raise Refused(f"VM {vm} already running")

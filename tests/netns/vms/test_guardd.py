@@ -187,6 +187,8 @@ def test_guarded_before_the_boot_is_refused_until_somebody_knows(lab: Lab) -> No
 
     expect(starts("vm1")[0], "what was never guarded begins on a node that has just booted")
     guardd.list_guarded("vm1")
+    expect("must wait" in starts("vm2")[1], "the list of an earlier boot may lack a VM")
+    lab.must("n1", "sh", "-c", "mkdir -p /run/inquest; touch /run/inquest/allow-starts")
     began, said = starts("vm1")
     expect(not began and "inquest-guardd does not answer" in said, f"without a guard: {said}")
     expect(starts("vm2")[0], "and nobody else is hindered")

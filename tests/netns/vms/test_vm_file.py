@@ -79,7 +79,7 @@ def test_one_file_converges_on_all_nodes(lab: Lab) -> None:
     expect(exported(lab) == "[vm]\n", "nothing is guarded so far")
 
     expect(steps(lab, "n2", EVERY_KEY, code=3) == ["guard vm2"], "n2 guards its own")
-    expect(steps(lab, "n1", EVERY_KEY, "--assume-stopped") == ["guard vm1", "start vm1"], "n1 too")
+    expect(steps(lab, "n1", EVERY_KEY) == ["guard vm1", "start vm1"], "n1 too")
     expect(exported(lab, "--with-state") == EVERY_KEY, exported(lab, "--with-state"))
     for node in ("n1", "n2", "n3"):
         expect(not steps(lab, node, EVERY_KEY) + steps(lab, node, exported(lab)), "it is settled")

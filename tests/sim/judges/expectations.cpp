@@ -183,9 +183,9 @@ void Expectations::note_vm(const World& world, std::size_t vm, std::string word)
 }
 
 void Expectations::expect_vm(const World& world, const Event& event, std::size_t vm) {
-    if (vm > world.vms())
-        return violate(world, event, "expect", fmt::format("there is no {}", vm_name(vm)));
     const std::string is = vm_state(world, vm);
+    if (vm > world.vms() && is == "stopped")
+        return violate(world, event, "expect", fmt::format("there is no {}", vm_name(vm)));
     if (is == event.word || (event.word == vm_words[0] && is.starts_with(event.word))) return;
     violate(world, event, "expect",
             fmt::format("{} is {}, expected {}", vm_name(vm), is, event.word));

@@ -163,6 +163,7 @@ std::optional<Downtime> OutageCauses::cause_without_uplink(const GuardedVm& vm,
     if (const auto stays = cause_of_staying(vm, owner, MoveCause::network)) return stays;
     const Hypervisor& hypervisor = hypervisor_at(world_, owner);
     for (const auto& [uuid, domain] : hypervisor.domains()) {
+        if (domain.is_unguarded) continue;
         if (is_migrating_in_time(*state_.vms.vm(uuid), owner)) return Downtime::migration;
         if (uuid == vm.uuid &&
             (is_locked_by_person(world_, uuid) || domain.guest.backup.has(world_.now()) ||

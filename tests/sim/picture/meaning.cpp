@@ -155,6 +155,8 @@ std::string meaning(const Event& event, const ClusterConfig& cluster) {
         case Verb::qm_migrate: return "a person migrates " + vms_of(event) + " to " + who;
         case Verb::qm_stop: return "a person stops " + vms_of(event) + " in Proxmox VE";
         case Verb::virsh_start: return "a person starts " + vms_of(event) + " on " + who;
+        case Verb::virsh_create: return "a person creates " + vms_of(event) + " on " + who;
+        case Verb::vm_guard_new: return "a person guards " + vms_of(event) + " on " + who;
         case Verb::snapshot: return vms_of(event) + " goes on in an overlay";
         case Verb::pivot:
             return "a disk of " + vms_of(event) + " moves to " + event.word + " storage";

@@ -119,6 +119,8 @@ bool mends(const Event& event) {
         case Verb::container:
         case Verb::ceph_stop:
         case Verb::virsh_start:
+        case Verb::virsh_create:
+        case Verb::vm_guard_new:
         case Verb::snapshot:
         case Verb::pivot:
         case Verb::clone:
@@ -275,6 +277,8 @@ bool undoes(const Event& later, const Effect& effect) {
         case Verb::container:
         case Verb::ceph_stop:
         case Verb::virsh_start:
+        case Verb::virsh_create:
+        case Verb::vm_guard_new:
         case Verb::snapshot:
         case Verb::pivot:
         case Verb::clone:

@@ -50,6 +50,7 @@ constexpr std::uint64_t storage_salt = 0x73746f7261676521;
 constexpr std::uint64_t parts_salt = 0x7061727473212121;
 constexpr std::uint64_t replicas_salt = 0x7265706c69636173;
 constexpr std::uint64_t options_salt = 0x6f7074696f6e7321;
+constexpr std::uint64_t unguarded_salt = 0x756e677561726421;
 
 /// Each part has dice of its own, so that the others stay the same whatever it draws.
 using Part = void (*)(Dice&, Scenario&, Duration);
@@ -148,6 +149,7 @@ Scenario draw(std::uint64_t seed, const Drawing& drawing) {
     if (scenario.level >= 3) draw_part(draw_proxmox, proxmox_salt, scenario, length);
     if (scenario.level >= 4) draw_part(draw_machines, machines_salt, scenario, length);
     if (scenario.level >= 5) draw_part(draw_look_alikes, replicas_salt, scenario, length);
+    if (scenario.level >= 5) draw_part(draw_unguarded, unguarded_salt, scenario, length);
     scenario.length = scenario.events.back().when;
     // Most bounds are over within the shorter one; an alert needs the longer one.
     if (scenario.furniture.vms > 0) scenario.overtime = dice.chance(8) ? 6min : 2min;

@@ -63,4 +63,35 @@ void draw_bypasses(Dice& dice, Scenario& scenario, Duration length) {
     for (std::int64_t i = dice.between(1, 4); i > 0; --i) draw_virsh(dice, scenario, length);
 }
 
+/// The VM's node often fails or falls silent first, and may boot while it is cut off.
+void draw_unguarded(Dice& dice, Scenario& scenario, Duration length) {
+    const std::size_t nodes = scenario.cluster.members.size();
+    if (scenario.furniture.vms == 0 || nodes < 3 || !dice.chance(15) ||
+        std::ranges::count(scenario.events, Verb::proxmox, &Event::verb) > 0)
+        return;
+    const std::vector vms{static_cast<std::size_t>(scenario.furniture.vms) + 1};
+    const Nodes home{dice.below(nodes)};
+    const Nodes other{(home.front() + 1 + dice.below(nodes - 1)) % nodes};
+    Duration when = 2s;
+    const auto then = [&](Duration most, Event event) {
+        when = event.when = std::min(when + dice.length(1s, most), length - 1ms);
+        add(scenario.events, event);
+    };
+    Event cut{.verb = Verb::cut, .nodes = home};
+    cut.ways = Ways::both;
+    for (std::size_t node = 0; node < nodes; ++node) {
+        if (node != home.front()) cut.to.push_back(node);
+    }
+    then(3s, {.verb = Verb::virsh_create, .nodes = home, .vms = vms});
+    when += 3s;
+    const Verb fault = dice.pick(std::vector{Verb::power_off, Verb::stop, Verb::cut});
+    then(5s, fault == Verb::cut ? cut : Event{.verb = fault, .nodes = home});
+    when += 5s;
+    if (fault == Verb::power_off) then(3s, {.verb = Verb::confirm_off, .nodes = home});
+    then(8s, {.verb = Verb::vm_guard_new, .nodes = other, .vms = vms});
+    then(3s, {.verb = Verb::vm_start, .vms = vms});
+    if (fault == Verb::power_off && dice.chance(50)) then(2s, cut);
+    if (fault != Verb::cut) then(5s, {.verb = Verb::start, .nodes = home});
+}
+
 }  // namespace inquest::sim

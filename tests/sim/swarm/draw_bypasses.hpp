@@ -7,5 +7,7 @@
 namespace inquest::sim {
 
 void draw_bypasses(Dice& dice, Scenario& scenario, Duration length);
+/// An unguarded domain of libvirt, which a person then guards on another node.
+void draw_unguarded(Dice& dice, Scenario& scenario, Duration length);
 
 }  // namespace inquest::sim

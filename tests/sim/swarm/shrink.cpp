@@ -108,7 +108,8 @@ bool means_something(const Event& event, const ClusterConfig& cluster, bool heal
                         event.verb == Verb::trunk_fault;
     if (event.verb == Verb::end || heals_all || of_all) return true;
     if (!event.vms.empty() && event.verb != Verb::vm_move && event.verb != Verb::vm_move_restart &&
-        event.verb != Verb::virsh_start && event.verb != Verb::qm_migrate)
+        event.verb != Verb::virsh_start && event.verb != Verb::virsh_create &&
+        event.verb != Verb::vm_guard_new && event.verb != Verb::qm_migrate)
         return true;
     if (!event.fate.empty())
         return std::any_of(cluster.paths.begin(), cluster.paths.end(),

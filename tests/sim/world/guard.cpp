@@ -148,6 +148,7 @@ void Guard::turn(Moment now, const Hypervisor::Peers& peers) {
 
 void Guard::act(Moment now) {
     const Clocks here = clocks(now);
+    if (!shuts_down_) hypervisor_.autostart(now);
     if (now >= connects_at_ && !reported_) reconciler_->repeat_preflight();
     const auto list_vms = [&] {
         if (PveNode* node = hypervisor_.pve()) node->note_dead_locks(now);

@@ -4,6 +4,7 @@
 #include "heartbeat/guests/restart_budget.hpp"
 #include "heartbeat/guests/service_report.hpp"
 #include "heartbeat/guests/shutdown_report.hpp"
+#include "heartbeat/guests/unguarded_runs.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -24,6 +25,8 @@ void GuardLine::exchange(Moment now, Guard& guard, const agreement::Agreement& a
                          Duration realtime) {
     const wire::LeaseUpdate& lease = leases.for_duty;
     const ClusterState& state = agreement.state();
+    if (agreement.is_caught_up())
+        guard.hypervisor().follow_lists(state, guests::knows_boot(state, here_));
     if (guard.has_ended() && presence_) guard_left();
     bool has_news = false;
     for (wire::GuardReport& report : guard.take_reports()) {

@@ -350,7 +350,11 @@ void Hypervisor::set_uplink(bool is_up, Moment now) {
 
 void Hypervisor::power_off() {
     if (pve_) pve_->power_off();
-    for (auto& [uuid, domain] : domains_) end(domain);
+    for (auto& [uuid, domain] : domains_) {
+        end(domain);
+        domain.awaits_autostart = domain.is_unguarded;
+    }
+    is_holding_ = true;
     jobs_.clear();
     examinations_.clear();
     late_writers_.clear();
@@ -412,6 +416,7 @@ bool Hypervisor::executes(const VmUuid& uuid) const {
 std::vector<VmUuid> Hypervisor::guests() const {
     std::vector<VmUuid> found;
     for (const auto& [uuid, domain] : domains_) {
+        if (domain.is_unguarded) continue;
         if (domain.seen.run_state == RunState::running ||
             domain.seen.run_state == RunState::io_error)
             found.push_back(uuid);

@@ -77,6 +77,8 @@ class Hypervisor {
         std::optional<Moment> opens_disks_until{};
         bool has_sent_memory = false;   ///< to the target of a migration, and has not run since
         bool is_on_look_alike = false;  ///< its process has opened a replica
+        bool is_unguarded = false;      ///< the hook's lists lack it; it has autostart
+        bool awaits_autostart = false;
     };
     /// Returns why the operation is refused; empty: it may go on.
     using Hook = std::function<std::optional<Error>(const vmguard::HookRequest&, Moment)>;
@@ -160,6 +162,13 @@ class Hypervisor {
     /// A block job copies the first disk to that path, and pivots when it is done.
     std::string copy_disk(const VmUuid& uuid, const std::string& path, Moment now);
 
+    // Domains that are not guarded (hypervisor_unguarded.cpp).
+    /// Defines one with autostart, and starts it once the hook allows that.
+    std::string create_unguarded(const VmUuid& uuid, Moment now);
+    /// inquestd writes the hook's lists. Current ones end the hold of this boot.
+    void follow_lists(const ClusterState& state, bool is_current);
+    void autostart(Moment now);
+
     const std::map<VmUuid, Domain>& domains() const { return domains_; }
     /// nullptr: the VM has no process here.
     const Domain* active_domain(const VmUuid& uuid) const;
@@ -176,7 +185,7 @@ class Hypervisor {
     /// Its process is gone, and a write of it has yet to land.
     bool has_late_writes(const VmUuid& uuid) const { return late_writers_.contains(uuid); }
     bool has_late_writes() const { return !late_writers_.empty(); }
-    /// The VMs that execute, or would if their storage answered.
+    /// The guarded VMs that execute, or would if their storage answered.
     std::vector<VmUuid> guests() const;
     domain::Identity identify(const std::string& path) const;
     bool reaches(const std::string& path) const;
@@ -281,6 +290,7 @@ class Hypervisor {
     std::map<VmUuid, VmStartup> startups_;
     std::map<VmUuid, Moment> starts_ordered_;
     int last_pid_ = 0;
+    bool is_holding_ = false;
     Duration migration_delay_{};
     HostStorage storage_;
     CorosyncView corosync_;

@@ -63,6 +63,7 @@ proxmox::GuestFile PveGuest::last_file() const {
         .is_node_fenced = host_.desired && std::ranges::count(host_.desired->off, read.node) > 0,
         .has_node_lost_disks =
             known.vm != nullptr && std::ranges::count(known.vm->fenced_nodes, read.node) > 0,
+        .was_stopped = known.vm != nullptr && known.vm->was_stopped,
         .is_quorate = host_.writing() != PveWrite::fails,
         .is_container = read.is_container,
         .lock = read.lock.word,

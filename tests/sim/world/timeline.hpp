@@ -80,6 +80,8 @@ enum class Verb : std::uint8_t {
     qm_unlock,             ///< a person runs `qm unlock`
     container,             ///< the guest is a container
     virsh_start,           ///< a person starts a VM on a node, past Inquest
+    virsh_create,          ///< a person makes an unguarded VM with autostart on a node
+    vm_guard_new,          ///< a person guards that VM by a stopped definition on another node
     snapshot,              ///< a running VM goes on in an overlay
     pivot,                 ///< a block job moves a disk of a running VM
     clone,                 ///< a copy of a member's system disk boots on another machine
@@ -181,7 +183,7 @@ constexpr bool is_of_storage(Verb verb) {
 constexpr bool is_of_vms(Verb verb) {
     return verb == Verb::vm_start || verb == Verb::vm_stop || verb == Verb::vm_move ||
            verb == Verb::vm_move_restart || verb == Verb::vm_start_from_agreed ||
-           verb == Verb::vm_guard || verb == Verb::qm_migrate;
+           verb == Verb::vm_guard || verb == Verb::vm_guard_new || verb == Verb::qm_migrate;
 }
 
 /// Does it befall a guest, wherever that runs?
@@ -194,7 +196,8 @@ constexpr bool is_of_guests(Verb verb) {
 
 /// Does a person do it with libvirt, without asking the cluster?
 constexpr bool is_of_virsh(Verb verb) {
-    return verb == Verb::virsh_start || verb == Verb::snapshot || verb == Verb::pivot;
+    return verb == Verb::virsh_start || verb == Verb::virsh_create || verb == Verb::snapshot ||
+           verb == Verb::pivot;
 }
 
 constexpr bool is_of_clones(Verb verb) {

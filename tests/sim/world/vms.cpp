@@ -30,6 +30,8 @@ std::string vm_name(const VmUuid& uuid) {
                    std::to_integer<std::size_t>(uuid[2]));
 }
 
+Images unguarded_images(const VmUuid& uuid) { return {image_path(nas_storage, vm_name(uuid))}; }
+
 GuardedVms founded_vms(std::size_t count, const ClusterConfig& machines, const Nodes& absent,
                        std::string_view main_storage) {
     GuardedVms vms;

@@ -5,6 +5,7 @@
 
 #include "heartbeat/core/cluster/vm_state.hpp"
 #include "heartbeat/core/settings/config.hpp"
+#include "tests/sim/world/images.hpp"
 #include "tests/sim/world/timeline.hpp"
 
 #include <cstddef>
@@ -35,5 +36,8 @@ constexpr std::uint32_t first_boot_tag(std::size_t place) {
 /// `absent` belong to nobody.
 GuardedVms founded_vms(std::size_t count, const ClusterConfig& machines, const Nodes& absent,
                        std::string_view main_storage);
+
+/// The disks of a VM that the cluster was not founded with.
+Images unguarded_images(const VmUuid& uuid);
 
 }  // namespace inquest::sim

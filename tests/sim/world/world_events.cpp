@@ -233,6 +233,8 @@ void World::apply_to(const Event& event, std::size_t place) {
         case Verb::container:
         case Verb::ceph_stop:
         case Verb::virsh_start:
+        case Verb::virsh_create:
+        case Verb::vm_guard_new:
         case Verb::snapshot:
         case Verb::pivot:
         case Verb::clone:

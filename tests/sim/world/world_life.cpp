@@ -1,5 +1,6 @@
 // How members come and go: what people do with `inquest invite`, `join`, `remove` and the rest, and
 // what a node that was removed learns of it.
+#include "heartbeat/guests/unguarded_runs.hpp"
 #include "heartbeat/guests/vm_requests.hpp"
 #include "heartbeat/wire/bus/cluster_codec.hpp"
 #include "tests/sim/world/founding.hpp"
@@ -34,6 +35,32 @@ std::optional<ClusterEntry::Body> options_entry(const Event& event, const Cluste
     const wire::VmGuardChange change{
         .vm = vm_name(event.vms.front()), .keeps_definition = true, .patch = patch};
     guests::VmAnswer answer = guests::entry_for(change, state, {}, nullptr);
+    if (answer) return std::move(answer->body);
+    why_not = answer.error().why;
+    return std::nullopt;
+}
+
+/// The next entry of `inquest vm guard`, for a VM whose definition on that host is stopped.
+std::optional<ClusterEntry::Body> new_vm_entry(const VmUuid& uuid, const Host& host, Moment now,
+                                               std::string& why_not) {
+    const agreement::Agreement& agreement = host.scribe().agreement();
+    if (host.guard() == nullptr || host.guard()->hypervisor().pve() != nullptr ||
+        host.executes(uuid, now)) {
+        why_not = "libvirt has no stopped VM of that name there";
+        return std::nullopt;
+    }
+    const Images images = unguarded_images(uuid);
+    const wire::VmLookupResult found{.name = vm_name(uuid),
+                                     .uuid = uuid,
+                                     .memory_mib = vm_mib,
+                                     .vcpus = 1,
+                                     .definition = domain_text(uuid, vm_name(uuid), images),
+                                     .disks = agreed_disks(images)};
+    const auto doubt =
+        guests::unconfirmed_stop(agreement.state(), agreement.vm_hosts(), host.self(), found);
+    guests::VmAnswer answer = doubt ? tl::unexpected(*doubt)
+                                    : guests::entry_for(wire::VmGuardChange{.vm = found.name},
+                                                        agreement.state(), {host.self()}, &found);
     if (answer) return std::move(answer->body);
     why_not = answer.error().why;
     return std::nullopt;
@@ -134,7 +161,9 @@ std::optional<std::size_t> World::whom_to_ask(const Errand& errand) const {
         const agreement::Agreement& agreement = host.scribe().agreement();
         const AgreedMember* self = agreement.state().member(host.self());
         if (self == nullptr || self->join_state != AgreedMember::JoinState::joined) continue;
-        if (errand.event.verb == Verb::leave && place != errand.node()) continue;
+        const bool is_local =
+            errand.event.verb == Verb::leave || errand.event.verb == Verb::vm_guard_new;
+        if (is_local && place != errand.node()) continue;
         const bool needs_another =
             errand.event.verb == Verb::remove || errand.event.verb == Verb::fence_on;
         if (needs_another && place == errand.node()) continue;
@@ -159,6 +188,8 @@ std::optional<ClusterEntry::Body> World::body_of(const Errand& errand, std::size
         return VmTargetSet{vm_uuid(errand.event.vms.front()),
                            verb == Verb::vm_start ? TargetRole::running : TargetRole::stopped};
     if (verb == Verb::vm_guard) return options_entry(errand.event, state, why_not);
+    if (verb == Verb::vm_guard_new)
+        return new_vm_entry(vm_uuid(errand.event.vms.front()), hosts_[asked], now_, why_not);
     if (verb == Verb::vm_start_from_agreed)
         return VmTargetSet{.uuid = vm_uuid(errand.event.vms.front()), .discard_drift = true};
     const std::string& name = setup_.cluster.members[errand.node()].name;

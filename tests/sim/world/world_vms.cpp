@@ -167,7 +167,7 @@ void World::befall_guests(const Event& event) {
 
 void World::use_virsh(const Event& event) {
     for (const std::size_t vm : event.vms) {
-        const Nodes where = event.verb == Verb::virsh_start ? event.nodes : executing(vm_uuid(vm));
+        const Nodes where = event.nodes.empty() ? executing(vm_uuid(vm)) : event.nodes;
         const std::string trouble =
             where.empty() ? "domain is not running" : use_virsh(event, vm, where.front());
         if (trouble.empty()) continue;
@@ -182,6 +182,7 @@ std::string World::use_virsh(const Event& event, std::size_t vm, std::size_t pla
         return "libvirt does not answer";
     Hypervisor& hypervisor = guard->hypervisor();
     const VmUuid uuid = vm_uuid(vm);
+    if (event.verb == Verb::virsh_create) return hypervisor.create_unguarded(uuid, now_);
     const GuardedVm* founded = founded_.vms.vm(uuid);
     if (founded == nullptr) return "domain not found";
     const auto defined = hypervisor.domains().find(uuid);

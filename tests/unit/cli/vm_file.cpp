@@ -129,7 +129,7 @@ TEST_CASE("a new VM neither starts out of order nor is taken from a stale copy")
     CHECK(outcome(text, cluster) == "guard a, pending b, pending a");
     cluster.unguarded["b"] = {"n1", true};
     CHECK(outcome(text, cluster) == "guard b, guard a, start a");
-    cluster.uncertain_hosts = {"n2"};
+    cluster.unguarded["a"].may_run_on = {"n2"};
     CHECK(outcome(text, cluster) == "guard b, pending a");
 }
 

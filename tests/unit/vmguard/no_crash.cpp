@@ -169,6 +169,38 @@ TEST_CASE("no crash: saved memory is restored only under the ownership that save
     }
 }
 
+TEST_CASE("no crash: a new ownership restores the memory that the ledger has on this node") {
+    Owner node;
+    node.ends(End::saved);
+    node.duty.failures_acked = 1;
+    node.adjust = [](wire::DesiredVm& duty) { duty.has_memory = true; };
+    node.say(Goal::run, 6, 1h);
+    node.settle();
+    CHECK(node.done == std::vector{VmAction::start});
+    CHECK(node.last.restores);
+    CHECK(node.reports() == std::vector{What::started});
+}
+
+TEST_CASE("no crash: the backup of a stopped VM waits for its claim, which then ends") {
+    GuardWorld node;
+    node.duty.level = 5;
+    const auto asks = [&] {
+        return !node.reconciler.answer({.operation = Operation::backup, .uuid = web}, node.now());
+    };
+    node.say(Goal::unowned, 3, 1h);
+    node.settle();
+    CHECK(node.reconciler.status(node.now()).claims.empty());
+    CHECK_FALSE(asks());
+    CHECK(node.reconciler.status(node.now()).claims == std::vector{web});
+    node.adjust = [](wire::DesiredVm& duty) { duty.is_claimed = true; };
+    node.say(Goal::stop, 4, 1h);
+    node.settle();
+    CHECK(asks());
+    node.wait(5s);
+    CHECK(node.seen().state == wire::VmState::gone);
+    CHECK_FALSE(asks());
+}
+
 TEST_CASE("no crash: a VM outside its nodes runs on, and is released when it ends") {
     Owner node;
     node.adjust = [](wire::DesiredVm& duty) { duty.is_allowed = false; };

@@ -142,6 +142,9 @@ TEST_CASE("proxmox: the lock of a stopped guest holds until its node is off or c
     GuestFile file{.node = "n2", .is_quorate = true, .lock = "backup", .changed_seconds = 500};
     guest.wanted.goal = Goal::unowned;
     CHECK_FALSE(find_unowned_lock(guest, file));  // a failover
+    GuestFile unseen = file;                      // no guard has seen the lock before the start
+    unseen.was_stopped = true;
+    CHECK_FALSE(is_stale(unseen));
     guest.wanted.is_stopped = true;
     file.dead_lock = find_unowned_lock(guest, file).value();
     CHECK_FALSE(find_unowned_lock(guest, file));

@@ -15,6 +15,29 @@ namespace {
 
 namespace fs = std::filesystem;
 
+TEST_CASE("identities: only a device on this machine's own disks is built in") {
+    const Tree sys;
+    const std::string sata = "devices/pci0000:00/ata1/host0/block/sda";
+    const std::string lun = "devices/pci0000:00/host7/rport-7:0-0/block/sdb";
+    sys.put(sata + "/sda2/partition", "2");
+    sys.put(lun + "/dev", "8:16");
+    sys.put("zd0/dev", "230:0");
+    sys.link("dm-0/slaves/sda2", sata + "/sda2");
+    sys.link("md0/slaves/dm-0", "dm-0");
+    sys.link("md0/slaves/sdb", lun);
+    sys.link("drbd0/slaves/dm-0", "dm-0");
+    const std::pair<std::string, bool> rows[] = {{sata, true},   {"dm-0", true}, {"zd0", true},
+                                                 {lun, false},   {"md0", false}, {"drbd0", false},
+                                                 {"gone", false}};
+    int minor = 0;
+    for (const auto& row : rows) {
+        CAPTURE(row.first);
+        const std::string numbers = "8:" + std::to_string(++minor);
+        sys.link("dev/block/" + numbers, row.first);
+        CHECK(is_built_in(sys.root, numbers) == row.second);
+    }
+}
+
 TEST_CASE("identities: a block device is known by its worldwide name") {
     const Tree sys;
     const std::string volume = "LVM-" + std::string(32, 'g') + std::string(32, 'v');

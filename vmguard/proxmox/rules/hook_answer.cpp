@@ -74,7 +74,7 @@ Error defer(const LocalGuest& guest, const HookRequest& question, Error refusal)
     const std::string request(vmguard::request_lead);
     if (is_elsewhere) return {request + std::string(move_lead) + duty.all->node};
     if (is_off && task->kind != TaskRecord::Kind::automatic) return {request + duty.all->node};
-    // The backup of a stopped VM is admitted as soon as its release is committed.
+    // The backup of a stopped VM is admitted as soon as its release and its claim are committed.
     if (is_off && question.operation != HookRequest::Operation::backup) return refusal;
     return keep_waiting(refusal.message);
 }

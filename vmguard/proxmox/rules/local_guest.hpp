@@ -22,6 +22,7 @@ struct GuestFile {
     bool is_node_online = false;       ///< corosync has that node
     bool is_node_fenced = false;       ///< a receipt proves that node to be off or self-fenced
     bool has_node_lost_disks = false;  ///< it is off, or a storage cut covers this guest's disks
+    bool was_stopped = false;  ///< before this ownership, so the lock is not a fenced owner's
     bool is_quorate = false;
     bool is_container = false;
     bool is_in_ha = false;

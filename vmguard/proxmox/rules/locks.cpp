@@ -40,8 +40,8 @@ bool is_stale(const GuestFile& file) {
     if (file.lock == "create") return false;
     if (file.lock == "migrate" || file.dead_lock == lock_note(file)) return true;
     if (file.lock == "mounted") return file.is_node_fenced;
-    return !file.is_node_online &&
-           (file.dead_lock != unowned_lock_note(file) || file.has_node_lost_disks);
+    const bool is_unowned = file.was_stopped || file.dead_lock == unowned_lock_note(file);
+    return !file.is_node_online && (!is_unowned || file.has_node_lost_disks);
 }
 
 /// pmxcfs stamps a file by the clock of the node that writes it. That clock may be set forward

@@ -29,7 +29,7 @@ std::optional<std::string> find_dead_lock(LocalGuest& guest, const GuestFile& fi
                                           std::int64_t booted_seconds);
 
 /// The note to write if find_dead_lock() has none, and the task's node does not own the guest, as
-/// in the backup of a stopped VM. No fence precedes the next start, so the lock must hold even
+/// in a stopped VM's rollback. No fence precedes the next start, so the lock must hold even
 /// after corosync has lost that node.
 std::optional<std::string> find_unowned_lock(const LocalGuest& guest, const GuestFile& file);
 

@@ -42,6 +42,10 @@ ListedVm::Fault fault_of(const std::string& status) {
 
 bool owns(const Duty& duty) { return duty.vm != nullptr && vmguard::is_ours(*duty.vm); }
 
+bool has_owned_backups(const Duty& duty) { return duty.all && duty.all->level >= 5; }
+
+bool is_claimed(const Duty& duty) { return duty.vm != nullptr && duty.vm->is_claimed; }
+
 vmguard::Handover incoming_copy(const std::string& epoch) {
     vmguard::Handover handover{.has_never_run = true};
     std::from_chars(epoch.data(), epoch.data() + epoch.size(), handover.epoch);
@@ -64,8 +68,9 @@ class VmLook {
         clear_after_start(Flag::orphan);
         if (sight_.qemu.pid == 0)
             add_end();
-        else if (!is_only_backed_up())
+        else if (has_owned_backups(duty_) || !is_only_backed_up())
             add_qemu();
+        if (has_owned_backups(duty_)) add_backup();
         add_admission();
         add_shared_departure();
     }
@@ -100,11 +105,24 @@ class VmLook {
 
     /// The backup of a stopped VM starts a QEMU whose guest never runs.
     bool is_only_backed_up() const {
-        const bool is_unowned = duty_.vm != nullptr && duty_.vm->goal == wire::VmGoal::unowned;
+        const bool is_unowned =
+            is_claimed(duty_) || (duty_.vm != nullptr && duty_.vm->goal == wire::VmGoal::unowned);
         const bool is_held =
             known_.status == "prelaunch" || (known_.status.empty() && sight_.qemu.began_paused &&
                                              !sight_.qemu.is_incoming && is_unowned);
-        return is_held && sight_.file.lock == "backup" && !guest_.has(Flag::restarting_backup);
+        // The file may be older than the backup's lock.
+        return is_held && (sight_.file.lock == "backup" || is_claimed(duty_)) &&
+               !guest_.has(Flag::restarting_backup);
+    }
+
+    /// An admitted QEMU counts before it exists. Its permit ends only once it does, so the order of
+    /// these questions matters.
+    void add_backup() {
+        vm_.is_backup = sight_.qemu.pid != 0
+                            ? is_only_backed_up()
+                            : is_claimed(duty_) &&
+                                  (guest_.text(Flag::permit) == backup_start || guest_.has_qemu());
+        if (vm_.is_backup) vm_.run_state = RunState::paused;
     }
 
     void add_qemu() {

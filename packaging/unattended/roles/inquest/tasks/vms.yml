@@ -31,17 +31,6 @@
       changed_when: (inquest_vm_first.stdout | default('{}', true) | from_json).changed | default(false)
       failed_when: inquest_vm_first.rc not in [0, 3]
 
-    # Every host has guarded its running VMs by now, so the remaining ones run nowhere.
-    - name: Apply it to the stopped VMs
-      ansible.builtin.command:
-        cmd: "{{ inquest_apply }} --assume-stopped"
-        stdin: "{{ inquest_vm_text }}"
-      throttle: 1
-      when: inquest_vm_first.rc == 3 and inquest_has_all_hosts
-      register: inquest_vm_second
-      changed_when: (inquest_vm_second.stdout | default('{}', true) | from_json).changed | default(false)
-      failed_when: inquest_vm_second.rc not in [0, 3]
-
     - name: Verify that the VMs match the file
       ansible.builtin.command:
         cmd: "{{ inquest_apply }} --check"
