@@ -1,6 +1,7 @@
 #include "heartbeat/core/cluster/departure_rules.hpp"
 
 #include "heartbeat/core/cluster/last_node.hpp"
+#include "heartbeat/core/cluster/saved_memory.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/core/settings/quorum.hpp"
 
@@ -25,7 +26,8 @@ bool may_start_need_proofs(const ClusterState& state) {
             lead += member.departure == Departure::none && !member.condemnation ? 1 : -1;
     }
     return lead <= 0 && std::ranges::any_of(state.vms.list, [&](const GuardedVm& vm) {
-               return vm.target_role == TargetRole::running && !is_owned(state, vm);
+               return vm.target_role == TargetRole::running && !is_owned(state, vm) &&
+                      memory_node(state, vm) == no_member_id;
            });
 }
 

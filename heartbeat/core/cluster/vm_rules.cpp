@@ -156,11 +156,15 @@ void record_save(const ClusterState& state, GuardedVm& vm) {
         end_move(state, vm, FailedMove::Cause::needs_restart, "its saved memory cannot move");
 }
 
-/// The guest runs, so its saved memory is used up. Under a claim a user has started it.
-void record_start(GuardedVm& vm) {
+void forget_memory(GuardedVm& vm) {
     vm.saved_memory.reset();
     std::erase_if(vm.failures,
                   [](const VmFailure& one) { return one.what == VmFailure::What::saved; });
+}
+
+/// The guest runs, so its saved memory is used up. Under a claim a user has started it.
+void record_start(GuardedVm& vm) {
+    forget_memory(vm);
     if (!std::exchange(vm.is_claimed, false)) return;
     vm.target_role = TargetRole::running;
     vm.stops_with_cluster = false;
@@ -309,7 +313,7 @@ void begin_ownership(const ClusterState& state, GuardedVm& vm, const VmOwner& bo
     const MemberId id = boot.member;
     note_last_node(state, vm);
     if (vm.owner) vm.last_stop.clear();
-    if (memory_node(state, vm) != id) vm.saved_memory.reset();
+    if (vm.saved_memory && memory_node(state, vm) != id) forget_memory(vm);
     vm.was_stopped = state.level >= 5 && !vm.owner &&
                      (vm.is_started_by_hand || (vm.was_stopped && has_failed_to_start(vm)));
     vm.is_claimed = false;

@@ -55,7 +55,8 @@ std::optional<ClusterEntry::Body> new_vm_entry(const VmUuid& uuid, const Host& h
                                      .memory_mib = vm_mib,
                                      .vcpus = 1,
                                      .definition = domain_text(uuid, vm_name(uuid), images),
-                                     .disks = agreed_disks(images)};
+                                     .disks = agreed_disks(images),
+                                     .evidence = agreed_evidence(images)};
     const auto doubt =
         guests::unconfirmed_stop(agreement.state(), agreement.vm_hosts(), host.self(), found);
     guests::VmAnswer answer = doubt ? tl::unexpected(*doubt)
