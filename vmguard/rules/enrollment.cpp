@@ -106,14 +106,19 @@ wire::VmLookupResult assess_enrollment(const DriverTraits& format, const Enrollm
     return answer;
 }
 
-/// A VM that an earlier release has guarded on a local disk stays guarded on that node.
+/// A VM that an earlier release has guarded on a local disk stays guarded on that node. Only the
+/// node where a VM ran last may replace an agreed disk: any other may have a replica.
 void add_evidence(const Enrollment& enrollment, const std::vector<domain::FoundDisk>& disks,
                   wire::VmLookupResult& answer) {
+    const domain::DiskTerms& terms = enrollment.terms;
+    const bool may_replace = terms.is_home || !terms.has_home;
     for (const domain::FoundDisk& disk : disks) {
-        const auto lack = domain::lack_of_proof(disk);
         const bool stays = enrollment.agreed && disk.reach == domain::FoundDisk::Reach::local &&
-                           domain::is_agreed(disk, enrollment.terms);
-        if (lack && !stays) answer.problems.push_back(lack->what + ": " + lack->remedy);
+                           domain::is_agreed(disk, terms);
+        auto problem = stays ? std::nullopt : domain::lack_of_proof(disk);
+        if (!problem && !may_replace && !terms.answers(disk.subject).empty())
+            problem = domain::objection_to(disk, terms);
+        if (problem) answer.problems.push_back(problem->what + ": " + problem->remedy);
     }
     answer.evidence = domain::evidence_of(disks, enrollment.terms.node);
 }

@@ -90,9 +90,7 @@ std::optional<wire::ErrorReply> objection(const std::string& name, const std::st
              "run it on a node whose hypervisor lists " + name},
             wire::Exit::failed};
     if (problems.empty()) return std::nullopt;
-    return wire::ErrorReply{
-        {what, why, "change that in the definition of " + name + ", and try again"},
-        wire::Exit::failed};
+    return wire::ErrorReply{{what, why, "change that, and try again"}, wire::Exit::failed};
 }
 
 /// One that runs belongs to its node from the start, so the node must be fit to own it.

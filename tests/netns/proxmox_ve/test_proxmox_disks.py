@@ -108,6 +108,7 @@ def test_a_full_storage_is_called_full_and_room_ends_that(lab: Lab) -> None:
     image, original = folder / "vm-101-disk-0.raw", str(ticker.disk_file(lab.name, "vm1"))
     lab.must("n1", "mount", "-t", "tmpfs", "-o", "size=4m", "small", str(folder))
     lab.must("n1", "cp", "--sparse=always", original, str(image))
+    lab.must("n1", "inquest", "vm", "guard", "101")  # the disk was replaced
     lab.must("n1", "inquest", "vm", "start", "101")
     eventually(lambda: lab.run("n1", "cmp", str(image), original).code, "the guest writes")
     process = of_qemu(lab, "n1", "pwd")

@@ -6,6 +6,7 @@
 #include "vmguard/evidence/marks.hpp"
 #include "vmguard/evidence/shares.hpp"
 #include "vmguard/proxmox/config/assessment.hpp"
+#include "vmguard/rules/enrollment.hpp"
 
 #include <doctest/doctest.h>
 
@@ -83,6 +84,18 @@ TEST_CASE("evidence: the owner renews a mark that was deleted") {
     before.share = after.share = "fuse:nas/";
     CHECK_FALSE(is_agreed(after, on("n2", before)));
     CHECK(renewed_evidence({after}, at_home(on("n1", before))) == on("n1", after).evidence);
+}
+
+TEST_CASE("evidence: `vm guard` replaces an agreed disk only where the VM ran last") {
+    const auto problems = [](const DiskTerms& terms) {
+        wire::VmLookupResult answer;
+        vmguard::add_evidence({.agreed = std::vector<AgreedDisk>(), .terms = terms},
+                              {found(Reach::shared, {2})}, answer);
+        return answer.problems.size();
+    };
+    CHECK(problems(on("n2", found(Reach::shared, {2}))) == 0);
+    CHECK(problems(on("n2", found(Reach::shared, {1}))) == 1);
+    CHECK(problems(at_home(on("n1", found(Reach::shared, {1})))) == 0);
 }
 
 Share share_at(const char* path) {
