@@ -6,7 +6,7 @@
 
 namespace inquest::web {
 
-Access access_in(std::string_view response) {
+Access access_in(std::string_view response, const Privilege& needed) {
     const std::size_t body = response.find("\r\n\r\n");
     if (!response.starts_with("HTTP/1.") || body == std::string_view::npos)
         return Access::unchecked;
@@ -14,10 +14,11 @@ Access access_in(std::string_view response) {
     if (status == " 401 ") return Access::no_login;
     const auto reply = nlohmann::json::parse(std::string(response.substr(body)), nullptr, false);
     if (status != " 200 " || !reply.contains("data")) return Access::unchecked;
-    // A privilege's value says only whether it propagates.
     const auto& paths = reply.at("data");
-    return paths.contains("/") && paths.at("/").contains("Sys.Audit") ? Access::granted
-                                                                      : Access::no_privilege;
+    if (!paths.contains(needed.path) || !paths.at(needed.path).contains(needed.name))
+        return Access::no_privilege;
+    const bool propagates = paths.at(needed.path).at(needed.name) == 1;
+    return propagates || !needed.must_propagate ? Access::granted : Access::no_privilege;
 }
 
 }  // namespace inquest::web

@@ -1,6 +1,7 @@
 // What pvedaemon's answer says of a ticket. Pure.
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <string_view>
 
@@ -8,7 +9,18 @@ namespace inquest::web {
 
 enum class Access : std::uint8_t { granted, no_login, no_privilege, unchecked };
 
-/// `response` is the whole HTTP response to a request for the ticket's permissions.
-Access access_in(std::string_view response);
+/// A privilege on a path of Proxmox's access control.
+struct Privilege {
+    const char* path;
+    const char* name;
+    bool must_propagate;
+};
+
+/// What the page demands. Proxmox checks VM.Audit on /vms/ID, and the page shows every guest.
+inline constexpr std::array<Privilege, 2> page_privileges{
+    {{"/", "Sys.Audit", false}, {"/vms", "VM.Audit", true}}};
+
+/// `response` is the whole HTTP response to a request for the ticket's permissions on that path.
+Access access_in(std::string_view response, const Privilege& needed);
 
 }  // namespace inquest::web

@@ -31,8 +31,10 @@ LoginAdvice login_advice(Access access) {
                 "You are not logged in under this host name, or your log-in has expired.",
                 "Log in, then come back to see Inquest's page."};
     if (access == Access::no_privilege)
-        return {403, "Permission denied", "Inquest's page needs the privilege Sys.Audit on /.",
-                "Ask for the role PVEAuditor, or log in as another user."};
+        return {
+            403, "Permission denied",
+            "Inquest's page needs the privileges Sys.Audit on /, and VM.Audit on /vms and below.",
+            "Ask for the role PVEAuditor, or log in as another user."};
     return {503, "Your log-in cannot be checked",
             "The API of Proxmox VE on this node is down or busy.",
             "Use another node, or check the services pvedaemon and pve-cluster."};

@@ -20,30 +20,36 @@ constexpr std::chrono::seconds check_time_max{8};
 constexpr std::size_t permissions_bytes_max = 64 * 1024;
 
 /// With HTTP/1.0 the response has no chunks, and ends with the connection.
-std::string permissions_request(std::string_view ticket) {
+std::string permissions_request(std::string_view ticket, std::string_view path) {
     return fmt::format(
-        "GET /api2/json/access/permissions?path=/ HTTP/1.0\r\n"
+        "GET /api2/json/access/permissions?path={} HTTP/1.0\r\n"
         "Host: localhost\r\nConnection: close\r\nCookie: PVEAuthCookie={}\r\n\r\n",
-        ticket);
+        path, ticket);
 }
 
-/// One request to pvedaemon. Lives as long as it waits for something.
+/// One request to pvedaemon for each privilege. Lives as long as it waits for something.
 class TicketCheck : public std::enable_shared_from_this<TicketCheck> {
  public:
-    TicketCheck(boost::asio::io_context& io, std::string request, ProxmoxLogin::Decided decided)
-        : socket_(io), timer_(io), request_(std::move(request)), decided_(std::move(decided)) {}
+    TicketCheck(boost::asio::io_context& io, std::string_view ticket, ProxmoxLogin::Decided decided)
+        : socket_(io), timer_(io), ticket_(ticket), decided_(std::move(decided)) {}
 
     void start() {
         timer_.expires_after(check_time_max);
         timer_.async_wait([self = shared_from_this()](Code) { self->end(Access::unchecked); });
+        connect();
+    }
+
+ private:
+    using Code = boost::system::error_code;
+
+    void connect() {
+        request_ = permissions_request(ticket_, page_privileges.at(granted_).path);
+        response_.clear();
         socket_.async_connect(api_, [self = shared_from_this()](Code error) {
             if (error || !is_served_by_root(self->api_)) return self->end(Access::unchecked);
             self->send();
         });
     }
-
- private:
-    using Code = boost::system::error_code;
 
     void send() {
         boost::asio::async_write(socket_, boost::asio::buffer(request_),
@@ -56,9 +62,16 @@ class TicketCheck : public std::enable_shared_from_this<TicketCheck> {
     void receive() {
         boost::asio::async_read(socket_,
                                 boost::asio::dynamic_buffer(response_, permissions_bytes_max),
-                                [self = shared_from_this()](Code, std::size_t) {
-                                    self->end(access_in(self->response_));
-                                });
+                                [self = shared_from_this()](Code, std::size_t) { self->judge(); });
+    }
+
+    void judge() {
+        const Access access = access_in(response_, page_privileges.at(granted_));
+        if (access != Access::granted || !decided_ || ++granted_ == page_privileges.size())
+            return end(access);
+        Code ignored;
+        socket_.close(ignored);
+        connect();
     }
 
     void end(Access access) {
@@ -71,6 +84,8 @@ class TicketCheck : public std::enable_shared_from_this<TicketCheck> {
     boost::asio::ip::tcp::endpoint api_{boost::asio::ip::address_v4::loopback(), pvedaemon_port};
     boost::asio::ip::tcp::socket socket_;
     boost::asio::steady_timer timer_;
+    std::string ticket_;
+    std::size_t granted_ = 0;  ///< of `page_privileges`
     std::string request_;
     std::string response_;
     ProxmoxLogin::Decided decided_;  ///< empty: it is over
@@ -84,12 +99,12 @@ void ProxmoxLogin::check(std::string_view cookies, const std::string& visitor,
     if (ticket.empty()) return decided(Access::no_login);
     if (waiting_.count(visitor) >= visitor_checks_max) return decided(Access::unchecked);
     const auto place = waiting_.insert(visitor);
-    const auto asking = std::make_shared<TicketCheck>(io_, permissions_request(ticket),
-                                                      [this, place, decided](Access access) {
-                                                          waiting_.erase(place);
-                                                          turns_.finish();
-                                                          decided(access);
-                                                      });
+    const auto asking =
+        std::make_shared<TicketCheck>(io_, ticket, [this, place, decided](Access access) {
+            waiting_.erase(place);
+            turns_.finish();
+            decided(access);
+        });
     if (turns_.add(visitor, [asking] { asking->start(); })) return;
     waiting_.erase(place);
     decided(Access::unchecked);

@@ -45,8 +45,10 @@ void check_sentence(Input input) {
 }
 
 void check_login(Input input) {
-    if (web::access_in(input) == web::Access::granted)
-        INQUEST_ASSERT(input.substr(8).starts_with(" 200 "));
+    for (const web::Privilege& needed : web::page_privileges) {
+        if (web::access_in(input, needed) == web::Access::granted)
+            INQUEST_ASSERT(input.substr(8).starts_with(" 200 "));
+    }
 }
 
 void check_guid(Input input) {

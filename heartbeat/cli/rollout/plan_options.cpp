@@ -201,9 +201,10 @@ class OptionList {
             migration->label += " (libvirtd restarts once)";
         add_feature({"guard_by_tag", Topic::guests, "guard by the tag `inquest`",
                      "Everybody who may edit a guest's tags can then guard it."});
-        add_feature({"proxmox_page", Topic::guests, "serve the page to Proxmox's users",
-                     "Each node serves the read-only status page by HTTPS to whoever is logged in "
-                     "to Proxmox VE with Sys.Audit. The datacenter's Notes link to it."});
+        add_feature(
+            {"proxmox_page", Topic::guests, "serve the page to Proxmox's users",
+             "Each node serves the read-only status page by HTTPS to whoever is logged in "
+             "to Proxmox VE with Sys.Audit and VM.Audit. The datacenter's Notes link to it."});
     }
 
     const Plan& plan_;

@@ -42,7 +42,7 @@ bool accepts_proxmox_page(const Session& session) {
     heading("Status page");
     tell(fmt::format(
         "Inquest can show its read-only page on HTTPS port {} to everybody who is logged in to "
-        "Proxmox with Sys.Audit. The datacenter's Notes get a link to it.",
+        "Proxmox with Sys.Audit and VM.Audit. The datacenter's Notes get a link to it.",
         config::proxmox_page_port));
     return session.offers("proxmox_page", "Serve the page behind Proxmox's log-in?");
 }

@@ -24,7 +24,15 @@ NO_BMC = 'bmc.address = "none"\n'
 SIGNATURE = "c2lnbmF0dXJl"
 CURL = ("curl", "-sk", "--noproxy", "*", "--max-time", "120")
 #: The value says whether the privilege propagates.
-USERS = {"auditor": {"Sys.Audit": 0}, "tenant": {"VM.Audit": 1}}
+USERS: dict[str, dict[str, object]] = {
+    "auditor": {"Sys.Audit": 1, "VM.Audit": 1},
+    "auditor-by-two-roles": {"Sys.Audit": 0, "/vms": {"VM.Audit": 1}},
+    "tenant": {"VM.Audit": 1},
+    "sysadmin": {"Sys.Audit": 1},
+    "only-at-the-top": {"Sys.Audit": 0, "VM.Audit": 0},
+    "only-at-vms": {"Sys.Audit": 1, "/vms": {"VM.Audit": 0}},
+    "no-access-to-vms": {"Sys.Audit": 1, "VM.Audit": 1, "/vms": {}},
+}
 
 
 def ticket(user: str) -> str:
@@ -140,6 +148,9 @@ def test_only_an_auditor_is_admitted(lab: Lab) -> None:
     for path in ("/", "/api/status", "/api/events", "/metrics", "/api/live"):
         codes = [status(lab, *who, url=PAGE + path) for who in ((), cookie("tenant"))]
         expect(codes == [401, 403], f"{path} needs a log-in with Sys.Audit: {codes}")
+    for user in USERS:
+        code = status(lab, *cookie(user), url=PAGE + "/api/vms")
+        expect(code == (200 if user.startswith("auditor") else 403), f"{user} gets {code}")
     for path in ("/", "/api/status"):
         await_status(lab, 200, f"an auditor gets {path}", PAGE + path)
     expect(status(lab, *cookie("auditor"), "-XPOST") == 405, "but changes nothing")
