@@ -110,6 +110,9 @@ void Daemon::open_membership(Parts& parts) {
     traffic_.set_removed_lookup(
         [this](MemberId member) { return membership_->removed_at(member); });
     pass_notice_key(*membership_, traffic_);
+    traffic_.on_key_request([this](Port::Datagram datagram, PathId path, Instant now) {
+        return membership_->answer_key_request(datagram, path, now);
+    });
     traffic_.on_unknown_sender([this](MemberId sender, PathId path, const paths::Endpoint& from) {
         membership_->add_unknown_peer(sender, path, from.address());
     });

@@ -61,6 +61,7 @@ void EventLoop::wake() {
     if (const AgreementRunner* runner = membership_.runner();
         runner != nullptr && runner->agreement().state().level >= full_size_level)
         size_prober_.tick(clocks, core_.node());
+    membership_.submit_token_use();
     mend_bonds(clocks);
     health_.check(clocks);
     events_.tick(clocks);

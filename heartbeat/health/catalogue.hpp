@@ -65,7 +65,7 @@ inline constexpr Row catalogue[] = {
      .meaning = "Some node runs an older release, and does not report its own faults.",
      .severity = Severity::advice, .at_onset = away, .settles = 30s},
     {.code = "token-holds-key",
-     .meaning = "A join token holds a key that the cluster still accepts.",
+     .meaning = "A token of release 0.5 or before holds a key that the cluster still accepts.",
      .severity = Severity::advice},
 
     // The node that is asked

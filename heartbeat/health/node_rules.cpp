@@ -212,9 +212,9 @@ void check_room(const api::Room& room, const api::Status& status, Raised& raise)
 }
 
 Finding key_in_token(const api::Status& status) {
-    Finding finding{.what = "a join token holds the cluster key",
+    Finding finding{.what = "a join token of release 0.5 or before holds the cluster key",
                     .cause = "the key changes by itself once all members are up",
-                    .remedy = "Keep all tokens secret until then, also the used ones."};
+                    .remedy = "Keep those tokens secret until then, also the used ones."};
     for (const api::Peer& peer : status.peers) {
         if (peer.standing != api::Standing::invited || peer.reason == expired_invitation_reason)
             continue;

@@ -1,6 +1,6 @@
 #cloud-config
 # A node that joins at its first boot. Its image has the packages, or their apt repository.
-# The token holds the cluster's keys. Keep this file secret while `inquest health` says so.
+# Keep this file secret until the node has joined. Its token then opens nothing.
 packages: [inquest, inquest-guardd]
 write_files:
   - path: /run/inquest-answers.toml

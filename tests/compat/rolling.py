@@ -56,8 +56,13 @@ def downgrade(lab: Lab, node: str, old: Path) -> None:
 
 def change_things(lab: Lab, node: str) -> None:
     """Entries of several kinds, which the other release has to read."""
-    for words in ("rekey", "invite n9 --address lan-a=192.0.2.9", "remove n9"):
-        lab.must(node, "inquest", *words.split())
+    lab.must(node, "inquest", "rekey")
+    invited = lab.run(node, "inquest", "invite", "n9", "--address", "lan-a=192.0.2.9")
+    here = status(lab, node)
+    if here["level"] < 5 and not here["version"].startswith("0.5."):
+        expect("needs release 0.6 on all nodes" in invited.err, f"`invite` waits: {invited}")
+    else:
+        lab.must(node, "inquest", "remove", "n9")
 
 
 def oldest_release(lab: Lab, node: str) -> str:

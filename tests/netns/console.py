@@ -63,4 +63,4 @@ def answer_wizard(
 
 
 def tokens_on(screen: str) -> list[str]:
-    return re.findall(r"inquest-join-1\.\S+", screen)
+    return re.findall(r"inquest-join-\d\.\S+", screen)

@@ -34,7 +34,7 @@ def has_fresh_keys(ledger: dict[str, Any]) -> bool:
 
 
 def await_fresh_keys(record: Record, nodes: list[str]) -> None:
-    """Returns when the key changes that follow a join are over. Earlier releases make none."""
+    """Returns when the key changes that follow a restore, or a join of 0.5, are over."""
     deadline = time.monotonic() + KEY_CHANGE_LIMIT
     for node in nodes:
         while not has_fresh_keys(ask(record, node, "ledger")):

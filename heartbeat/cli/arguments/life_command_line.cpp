@@ -72,7 +72,7 @@ void describe_invite(CLI::App& app, Command& command) {
         "Example:\n"
         "  inquest invite n2 --address lan-a=192.0.2.2 --address lan-b=198.51.100.2 --output "
         "n2.token\n"
-        "Copy the token to n2 securely (it contains the cluster's keys), and run there:\n"
+        "Copy the token to n2 securely (the first machine to use it joins), and run there:\n"
         "  inquest join n2.token\n"
         "Until the node joins, repeating the command issues a new token and revokes the old one.\n"
         "Do so if the token is lost, has expired, or predates `inquest rekey` or `inquest "

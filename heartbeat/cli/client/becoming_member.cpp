@@ -41,7 +41,7 @@ std::optional<wire::ErrorMessage> hopeless(const Json& ledger, const std::string
                               "to start over, run `inquest reset-node` first"};
 }
 
-/// A newcomer that gets beats, and none with a key of its token.
+/// A newcomer that gets beats, and none with a key that it has fetched.
 std::optional<wire::ErrorMessage> outdated_keys(const Command& command, const Json& ledger,
                                                 const api::Status& status) {
     if (text_of(ledger, "standing") == "joined" || hears_anybody(status)) return std::nullopt;

@@ -39,19 +39,23 @@ std::string blocker(const Json& ledger) {
                        missing.size() == 1 ? "is" : "are");
 }
 
+Names invited_nodes(const Json& ledger, bool has_expired) {
+    Names names;
+    for (const Json& member : list_of(ledger, "members")) {
+        if (text_of(member, "standing") == "invited" && flag_of(member, "expired") == has_expired)
+            names.push_back(text_of(member, "name"));
+    }
+    return names;
+}
+
 void tell_open_tokens(const Json& ledger) {
-    for (const std::string& name : members_that_are(ledger, "invited"))
+    for (const std::string& name : invited_nodes(ledger, false))
         say(fmt::format(
             "the token of {0} may still join; `inquest remove {0}` withdraws it at once\n", name));
 }
 
-/// Names the invited nodes whose tokens lack the new key. If any token has that key, this function
-/// names no node, because the ledger does not record which token has it.
 void tell_void_tokens(const Json& ledger) {
-    for (const Json& key : list_of(ledger, "keys")) {
-        if (flag_of(key, "signs") && flag_of(key, "in_token")) return;
-    }
-    for (const std::string& name : members_that_are(ledger, "invited")) {
+    for (const std::string& name : invited_nodes(ledger, true)) {
         say("the token that " + name + " was given is no longer valid: `inquest invite " + name +
             " --address ...` issues a new one\n");
     }

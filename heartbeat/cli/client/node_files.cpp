@@ -205,6 +205,7 @@ tl::expected<void, wire::ErrorMessage> write_node_files(const Folders& folders,
          {folders.etc / "cluster.toml", files.cluster, Readers::everybody},
          {folders.etc / "node.toml", files.node, Readers::everybody}}};
     for (const NewFile& file : in_order) {
+        if (file.text.empty()) continue;
         if (auto written = write_file(file); !written) return written;
     }
     return {};
@@ -227,10 +228,11 @@ std::string node_toml(std::string_view node, const std::vector<PlacedDevice>& de
 std::vector<std::filesystem::path> manifest(const Folders& folders) {
     std::vector<fs::path> found;
     collect(folders.etc, {"cluster.toml"}, found);
-    collect(folders.state,
-            {"begin", "recover", "restore", "ledger.db", "events.db", "vm-history", "member",
-             "removed", "boot", "machine", "run", "guarded", "guarded-disks", "guarded.sums",
-             "watchdog.test", "oldest-release", "upgrading", "inquestd.log", "notify.json"},
+    collect(folders.state, {"begin",          "join-seed",     "recover",      "restore",
+                            "ledger.db",      "events.db",     "vm-history",   "member",
+                            "removed",        "boot",          "machine",      "run",
+                            "guarded",        "guarded-disks", "guarded.sums", "watchdog.test",
+                            "oldest-release", "upgrading",     "inquestd.log", "notify.json"},
             found);
     collect(folders.run, {"inquestd.sock", "inquestd.lock", "lease", "run", "vm-history"}, found);
     std::error_code ignored;

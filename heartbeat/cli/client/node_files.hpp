@@ -62,7 +62,7 @@ tl::expected<void, wire::ErrorMessage> make_state_folder(const Folders& folders)
 
 /// In this order: a beginning that was cut off is repeated, and no daemon takes a half for a whole.
 ///   1. STATE/begin      from here on the host is known as one that begins, and a repeat goes on
-///   2. keys/cluster.keys
+///   2. keys/cluster.keys, unless `keys` is empty: a join fetches them afterwards
 ///   3. cluster.toml
 ///   4. node.toml        without it inquestd does not start
 struct NodeFiles {

@@ -16,7 +16,6 @@
 #include "heartbeat/config/here.hpp"
 #include "heartbeat/wire/bytes/binary_text.hpp"
 
-#include <algorithm>
 #include <chrono>
 #include <filesystem>
 #include <optional>
@@ -52,27 +51,14 @@ Or<std::string> token(const Command& command, const Json& invitation) {
     return wire::encode(*made);
 }
 
-bool has_key_outside_tokens(const Command& command) {
-    const Json known = ledger(command).value_or(Json::object());
-    const Json& keys = list_of(known, "keys");
-    return number_of(known, "level").value_or(0) >= 4 &&
-           !std::all_of(keys.begin(), keys.end(),
-                        [](const Json& key) { return flag_of(key, "in_token"); });
-}
-
-/// inquestd makes no token with a key that came after the invitation, so that is then repeated.
-Or<std::string> invite_for_token(const Command& command, const wire::InviteChange& change,
-                                 const std::string& what, Waiting& waiting) {
-    for (bool is_first = true;; is_first = false) {
-        const Or<Agreed> agreed = agree(command, change, what, waiting);
-        if (!agreed) return tl::unexpected(agreed.error());
-        if (is_first && flag_of(agreed->answer, "anew"))
-            say(change.name +
-                " was invited before and has not joined; its earlier token is no longer valid.\n");
-        Or<std::string> made = token(command, agreed->answer);
-        if (made || !has_key_outside_tokens(command) || !waiting.goes_on("the key change to end"))
-            return made;
-    }
+void tell_of_earlier_token(const std::string& node, const Json& invitation) {
+    if (flag_of(invitation, "anew"))
+        say(node +
+            " was invited before and has not joined; its earlier token is no longer valid.\n");
+    if (flag_of(invitation, "was_used"))
+        say("warning: a machine has fetched the cluster's keys with that token. If you distrust "
+            "it, run `inquest remove " +
+            node + "` and `inquest rekey`.\n");
 }
 
 wire::Exit hand_out(const Command& command, const std::string& token) {
@@ -87,7 +73,7 @@ wire::Exit hand_out(const Command& command, const std::string& token) {
     if (typed.guided) return wire::Exit::healthy;
     say("\n" + typed.name + " is invited. Copy the token" +
         (typed.output ? " (" + typed.output->string() + ")" : "") +
-        " to it securely, since it contains the cluster's keys; then run there:\n"
+        " to it securely, since it admits the first machine that uses it; then run there:\n"
         "  inquest setup --this-node    (asks for it)\n"
         "  inquest join TOKEN-FILE      (or: inquest join -   and paste it)\n"
         "It can be used once, within " +
@@ -189,10 +175,11 @@ wire::Exit run_invite(const Command& command) {
     warn_of_paths_left_out(command, change);
     if (const auto declined = ask_about_bad_disks(command, typed.name, what))
         return refused(*declined);
-    // An inquestd of release 0.4 refuses this field.
-    if (number_of(ledger(command).value_or(Json::object()), "level").value_or(0) >= 4)
-        change.token_life = *config::parse_duration(typed.expires);
-    const Or<std::string> made = invite_for_token(command, change, what, waiting);
+    change.token_life = *config::parse_duration(typed.expires);
+    const Or<Agreed> agreed = agree(command, change, what, waiting);
+    if (!agreed) return refused(agreed.error());
+    tell_of_earlier_token(typed.name, agreed->answer);
+    const Or<std::string> made = token(command, agreed->answer);
     if (!made) return refused(made.error());
     const wire::Exit exit = hand_out(command, *made);
     if (exit == wire::Exit::healthy && change.role == Role::witness)

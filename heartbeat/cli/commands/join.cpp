@@ -4,24 +4,27 @@
 //
 // Steps, after each of which the command may be killed and given again:
 //   1. STATE/begin is written: "join", the member's number, and the secret
-//   2. cluster.keys, cluster.toml and node.toml, from the token
-//   3. inquestd starts: it makes a blank ledger.db, then STATE/member, follows the ledger, shows
+//   2. cluster.toml and node.toml, from the token
+//   3. cluster.keys, from the coordinator (fetch_keys.cpp)
+//   4. inquestd starts: it makes a blank ledger.db, then STATE/member, follows the ledger, shows
 //      the secret when it sees its own invitation, and removes STATE/begin when it is a member
-//   4. the checks are shown until then
+//   5. the checks are shown until then
 #include "heartbeat/cli/client/becoming_member.hpp"
 #include "heartbeat/cli/client/conversation.hpp"
 #include "heartbeat/cli/client/daemon_process.hpp"
 #include "heartbeat/cli/client/waiting.hpp"
 #include "heartbeat/cli/commands/life.hpp"
 #include "heartbeat/config/agreed.hpp"
+#include "heartbeat/config/files.hpp"
 #include "heartbeat/core/settings/duration_text.hpp"
-#include "heartbeat/wire/bus/agreed_keys.hpp"
 #include "heartbeat/wire/bus/join_token.hpp"
 #include "heartbeat/wire/bytes/binary_text.hpp"
+#include "heartbeat/wire/bytes/keys.hpp"
 
 #include <array>
 #include <cerrno>
 #include <chrono>
+#include <filesystem>
 #include <fstream>
 #include <iterator>
 #include <poll.h>
@@ -86,6 +89,10 @@ tl::expected<std::string, wire::ErrorMessage> read_text(const std::string& file,
                                                         const std::string& timeout) {
     if (file == "-") return read_pasted(timeout);
     std::ifstream in(file, std::ios::binary);
+    if (!in && file.starts_with("inquest-join-"))
+        return join_refusal(
+            "the token is on the command line, where other users can read it",
+            "run `inquest invite` again, and give the new token in a file, or with -");
     if (!in)
         return join_refusal(file + " cannot be read",
                             "give the file that `inquest invite` wrote, or -");
@@ -116,6 +123,9 @@ tl::expected<wire::JoinToken, wire::ErrorMessage> token_of(const Command& comman
     if (!text) return tl::unexpected(text.error());
     auto token = wire::decode_token(*text);
     wire::wipe(*text);
+    if (!token && token.error() == wire::TokenRefusal::outdated)
+        return join_refusal(refusal(token.error()),
+                            "upgrade all members, and run `inquest invite` again for a new token");
     if (!token)
         return join_refusal(
             refusal(token.error()),
@@ -146,7 +156,7 @@ bool has_newer_token(const Traces& found, const wire::JoinToken& token) {
 
 NodeFiles files_of(const wire::JoinToken& token, const std::vector<PlacedDevice>& devices) {
     return {.begin = begin_head(token) + wire::hex(token.secret) + "\n",
-            .keys = wire::keys_text(token.cluster.keys),
+            .keys = "",
             .cluster = config::render(token.cluster),
             .node = node_toml(token.cluster.member(token.member)->name, devices)};
 }
@@ -156,14 +166,16 @@ NodeFiles files_of(const wire::JoinToken& token, const std::vector<PlacedDevice>
 wire::Exit run_join(const Command& command) {
     const auto token = token_of(command);
     if (!token) return refused({token.error(), wire::Exit::failed});
-    return join_with(command, *token);
+    wire::Exit exit = begin_join(command, *token);
+    if (exit == wire::Exit::healthy) exit = fetch_keys(command);
+    if (exit != wire::Exit::healthy) return exit;
+    return become_member(command, wire::hex(token->cluster.uuid));
 }
 
-wire::Exit join_with(const Command& command, const wire::JoinToken& token) {
-    const std::string uuid = wire::hex(token.cluster.uuid);
+wire::Exit begin_join(const Command& command, const wire::JoinToken& token) {
     const Traces found = traces(folders(command));
     const bool begins_again = has_newer_token(found, token);
-    if (!begins_again && has_joined(found, token)) return become_member(command, uuid);
+    if (!begins_again && has_joined(found, token)) return wire::Exit::healthy;
     if (const auto why = occupied(found, Traces::Begun::joining); why && !begins_again)
         return refused({*why, wire::Exit::failed});
     if (const Duration late = since(token.expires_seconds); late > Duration::zero())
@@ -184,10 +196,13 @@ wire::Exit join_with(const Command& command, const wire::JoinToken& token) {
             return refused(stopped.error());
     }
     name_interfaces(files);
+    if (found.begin_text + "\n" != files.begin) {
+        // Any keys here are those of another token or cluster.
+        std::error_code ignored;
+        std::filesystem::remove(config::keys_path(command.etc), ignored);
+    }
     const auto written = write_node_files(folders(command), files);
-    wire::wipe(files.keys);
-    if (!written) return refused({written.error(), wire::Exit::failed});
-    return become_member(command, uuid);
+    return written ? wire::Exit::healthy : refused({written.error(), wire::Exit::failed});
 }
 
 }  // namespace inquest::cli

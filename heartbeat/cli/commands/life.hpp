@@ -10,8 +10,10 @@ namespace inquest::cli {
 wire::Exit run_init(const Command& command);
 wire::Exit run_invite(const Command& command);
 wire::Exit run_join(const Command& command);
-/// The same with a token that has been read.
-wire::Exit join_with(const Command& command, const wire::JoinToken& token);
+/// The first step of a join: writes the files that follow from the token.
+wire::Exit begin_join(const Command& command, const wire::JoinToken& token);
+/// The second step, which uses the token up. It does nothing unless a join lacks the keys.
+wire::Exit fetch_keys(const Command& command);
 wire::Exit run_upgrade(const Command& command);
 wire::Exit run_bundle(const Command& command);
 wire::Exit run_leave(const Command& command);

@@ -3,7 +3,7 @@
 //
 // Steps: 1. the key is agreed on; 2. the coordinator lets it sign when all have it, whether this
 // command still waits or not. The command always requests a new key, even if another one is
-// pending, because a token or a removed node may have the pending key.
+// pending, because a removed node may have the pending key.
 #include "heartbeat/cli/client/agreed_config.hpp"
 #include "heartbeat/cli/client/agreeing.hpp"
 #include "heartbeat/cli/client/catching_up.hpp"

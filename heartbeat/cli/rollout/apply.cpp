@@ -41,7 +41,6 @@ class Rounds {
         mend_outdated_passwords();
         drop_swapped_bmcs();
         for (PlannedNode& node : plan_.nodes) set_bmc(node);
-        await_key();
         for (const PlannedNode& node : plan_.nodes) {
             tell("Setting up the services of " + node.name() + "...");
             take(node, "services");
@@ -120,7 +119,7 @@ class Rounds {
         }
     }
 
-    /// All are invited first: the key then changes only once, and a later run knows their names.
+    /// All are invited first, so that a later run knows their names.
     void join_all() {
         std::vector<std::pair<PlannedNode*, std::string>> tokens;
         for (PlannedNode& node : plan_.nodes) {
@@ -229,14 +228,6 @@ class Rounds {
                 nodes_.take(other.name(), "take-password", bmc_answers(node));
         }
         nodes_.take(node.name(), "bmc", bmc_answers(node));
-    }
-
-    /// The certificates for live migration follow the key. It changes only while all are up.
-    void await_key() const {
-        if (!plan_.absent.empty()) return;
-        if (plan_.has_new_nodes())
-            tell("Changing the cluster's key, so that the tokens open nothing...");
-        nodes_.take(first().name(), "key");
     }
 
     bool test_message_is_sent() const {

@@ -123,14 +123,6 @@ void try_named_bmc(const Session& session) {
     if (!setup::try_bmc(session, named_member(session))) throw setup::Stop{};
 }
 
-void await_new_key(const Session& session) {
-    Waiting waiting(session.command.life.timeout);
-    while (session.status().token_holds_key) {
-        if (!waiting.goes_on("the new key"))
-            return setup::tell("Warning: the key has not changed yet; see `inquest health`.");
-    }
-}
-
 void set_up_services(const Session& session) {
     setup::set_up_ceph(session);
     setup::offer_live_migration(session);
@@ -236,7 +228,6 @@ void take_part(const Session& session) {
         {"try-bmc", try_named_bmc},
         {"take-password", take_bmc_password},
         {"bmc", setup::set_up_fencing},
-        {"key", await_new_key},
         {"services", set_up_services},
         {"levels", complete_fencing},
         {"messages", setup::set_up_notifications},

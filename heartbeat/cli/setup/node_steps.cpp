@@ -1,6 +1,7 @@
 // The order of the steps that set up one node.
 #include "heartbeat/cli/client/becoming_member.hpp"
 #include "heartbeat/cli/client/waiting.hpp"
+#include "heartbeat/cli/commands/life.hpp"
 #include "heartbeat/cli/setup/fence_passwords.hpp"
 #include "heartbeat/cli/setup/lease_choice.hpp"
 #include "heartbeat/cli/setup/step_page.hpp"
@@ -48,6 +49,7 @@ bool is_vm_host(const Session& session) {
 void start_node(const Session& session) {
     offer_panic_messages(session);
     offer_firewall_rules(session);
+    must(fetch_keys(session.command));
     // A restart of inquestd after the join would be the cluster's first incident.
     const bool is_newcomer = !session.is_daemon_running() &&
                              traces(folders(session.command)).begun == Traces::Begun::joining;

@@ -93,7 +93,7 @@ void print_and_keep_token(const Session& session, const std::string& name,
     must(session.run(invitation));
     std::string text = files::read_start(file, wire::token_text_max + 1).value_or("");
     const auto token = wire::decode_token(text);
-    if (token && session.is_at_terminal() && session.state().level >= 4) {
+    if (token && session.is_at_terminal()) {
         text = wire::encode_with_note(*token, note_of_choices(session)) + "\n";
         if (const auto kept = write_file({file, text, Readers::owner}); !kept)
             stop(kept.error().why, kept.error().remedy);
@@ -120,7 +120,7 @@ void invite(const Session& session, const std::string& name, Role role) {
         print_and_keep_token(session, name, words);
     }
     tell("Run `inquest setup --this-node` on " + name +
-         " within an hour, and join with this token. Keep it secret: it holds the cluster's keys.");
+         " within an hour, and join with this token. Keep it secret until then.");
     print("\n");
 }
 

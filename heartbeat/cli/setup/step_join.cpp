@@ -23,6 +23,10 @@ std::optional<Error> token_fault(const std::string& answer) {
     if (token) return std::nullopt;
     if (token.error() == wire::TokenRefusal::no_token)
         return Error{"give the text that begins with inquest-join-, or a file that holds it"};
+    if (token.error() == wire::TokenRefusal::outdated)
+        return Error{
+            "the token is from release 0.5 or before; upgrade all members, and invite this node "
+            "again"};
     return Error{token.error() == wire::TokenRefusal::truncated
                      ? "the token is cut off or changed; copy it again, or give it as a file"
                      : "the token is from a later release; upgrade this node first"};
@@ -44,7 +48,6 @@ Answers join_cluster(const Session& session) {
          token->cluster.name + ".");
     if (is_appliance()) configure_appliance(session, *token);
     Command joining = session.command;
-    joining.life.no_start = true;
     for (const PathAddress& address : self.addresses) {
         const AgreedPath& path = token->cluster.paths.at(address.path.value);
         if (path.kind != PathKind::disk) continue;
@@ -55,7 +58,7 @@ Answers join_cluster(const Session& session) {
             session.ask({"disk." + path.name, "Shared disk of " + path.name,
                          disks.size() == 1 ? disks.front() : ""}));
     }
-    must(join_with(joining, *token));
+    must(begin_join(joining, *token));
     return choices_in(wire::note_of_token(text));
 }
 

@@ -1,5 +1,7 @@
 #include "heartbeat/core/cluster/key_rules.hpp"
 
+#include "heartbeat/core/cluster/token_rules.hpp"
+
 #include <algorithm>
 #include <utility>
 
@@ -21,6 +23,7 @@ EntryRefusal add_key(ClusterState& state, const AgreedKey& added) {
         return state.keys.empty() || held != state.keys.front().number;
     });
     state.keys.push_back(added);
+    expire_invitations(state);
     state.key_waiting = state.keys.size() > 1 ? added.number : KeyNumber{};
     return Refusal::none;
 }

@@ -101,7 +101,7 @@ EntryRefusal invite_member(ClusterState& state, const Invited& invited) {
         return refusal;
     state.members.push_back(member);
     state.newest_id = member.id;
-    note_token(state);
+    if (state.level < keyless_token_level) note_token(state);
     pass_rules_to_successors(state);
     // The new machine may have taken over the outlets, or the address of the BMC.
     for (RemovedMachine& machine : state.removed_machines) machine.power.clear();
@@ -119,7 +119,7 @@ EntryRefusal reinvite_member(ClusterState& state, const Reinvited& reinvited) {
     member->addresses = reinvited.addresses;
     member->token_expires = reinvited.token_expires;
     member->token_user = {};
-    note_token(state);
+    if (state.level < keyless_token_level) note_token(state);
     return refusal;
 }
 
@@ -140,9 +140,7 @@ EntryRefusal use_token(ClusterState& state, const TokenUsed& used) {
     if (used.user == SecretDigest{}) return Refusal::malformed;
     if (member->invitation != used.invitation) return Refusal::wrong_invitation;
     if (member->token_user == used.user) return Refusal::already;
-    if (member->join_state == AgreedMember::JoinState::joined ||
-        member->token_user != SecretDigest{})
-        return Refusal::joined_already;
+    if (is_token_used(*member)) return Refusal::joined_already;
     member->token_user = used.user;
     return Refusal::none;
 }

@@ -27,6 +27,19 @@ void note_earlier_tokens(ClusterState& state) {
     state.notice_key = state.key_waiting == KeyNumber{} ? state.keys.back() : state.keys.front();
 }
 
+void expire_invitations(ClusterState& state) {
+    constexpr std::int64_t long_ago = 1;
+    if (state.level < keyless_token_level) return;
+    for (AgreedMember& member : state.members) {
+        if (member.token_expires != 0) member.token_expires = long_ago;
+    }
+}
+
+bool is_token_used(const AgreedMember& member) {
+    return member.join_state == AgreedMember::JoinState::joined ||
+           member.token_user != SecretDigest{};
+}
+
 bool token_holds_key(const ClusterState& state) {
     return state.level < 4 ? has_ever_invited(state) : !state.token_keys.empty();
 }

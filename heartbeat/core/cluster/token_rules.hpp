@@ -1,6 +1,6 @@
-// Which of the cluster's keys a join token holds, and whether one of those tokens is still needed.
+// Whether a join token is still valid, and which keys the tokens of release 0.5 and before hold.
 //
-// A key stays accepted while its successor signs, so it takes two key changes to make a token
+// A key stays accepted while its successor signs, so it takes two key changes to make such a token
 // worthless. The coordinator makes them (agreement/keys_and_votes.hpp).
 #pragma once
 
@@ -9,6 +9,9 @@
 #include <cstdint>
 
 namespace inquest {
+
+/// From this level on a token holds no key.
+inline constexpr Level keyless_token_level = 5;
 
 /// A join that begins just before its token expires has this long to reach the cluster.
 inline constexpr std::int64_t token_grace_seconds = 20;
@@ -20,7 +23,11 @@ inline constexpr const char* expired_invitation_reason = "its invitation has exp
 void note_token(ClusterState& state);
 /// For the step to level 4. Earlier levels kept no record, so any invitation counts.
 void note_earlier_tokens(ClusterState& state);
+/// For a key change. A holder of the old key can read the invitations in the ledger, and must not
+/// get the new key with one of them.
+void expire_invitations(ClusterState& state);
 
+bool is_token_used(const AgreedMember& member);
 /// True if a token may hold a key that the members accept.
 bool token_holds_key(const ClusterState& state);
 bool has_expired_invitation(const AgreedMember& member, std::int64_t wall_seconds);

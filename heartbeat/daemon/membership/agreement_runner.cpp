@@ -250,6 +250,7 @@ void AgreementRunner::state_changed(StateChange change) {
 
 void AgreementRunner::carry(const agreement::Answered& answered) {
     admission_.take(answered);
+    key_requests_.take(answered);
     fence_.take(answered);
 }
 

@@ -21,6 +21,7 @@
 #include "heartbeat/daemon/membership/bus_endpoint.hpp"
 #include "heartbeat/daemon/membership/fence_runner.hpp"
 #include "heartbeat/daemon/membership/health_reports.hpp"
+#include "heartbeat/daemon/membership/key_requests.hpp"
 #include "heartbeat/daemon/membership/ledger_disk.hpp"
 #include "heartbeat/daemon/membership/ledger_port.hpp"
 #include "heartbeat/daemon/membership/version_exchange.hpp"
@@ -114,6 +115,7 @@ class AgreementRunner final : private LedgerPort {
     }
     void take(GuardReports guard);
     void propose(const wire::DefinitionProposal& proposal) { vms_.propose(proposal); }
+    KeyRequests& key_requests() { return key_requests_; }
     void retry_probes() { fence_.retry_probes(); }
     void notify(const std::string& program, std::vector<FenceOption> environment) {
         fence_.notify(program, std::move(environment));
@@ -205,6 +207,7 @@ class AgreementRunner final : private LedgerPort {
     LedgerDisk disk_;
     BootTimer timer_;
     Admission admission_;
+    KeyRequests key_requests_{*this};
     VmExchange vms_;
     VersionExchange versions_;
     HealthReports health_reports_;

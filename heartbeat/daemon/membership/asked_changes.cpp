@@ -3,6 +3,7 @@
 #include "heartbeat/config/address.hpp"
 #include "heartbeat/core/cluster/fence_planning.hpp"
 #include "heartbeat/core/cluster/power_on_rules.hpp"
+#include "heartbeat/core/cluster/token_rules.hpp"
 #include "heartbeat/core/settings/fence_text.hpp"
 #include "heartbeat/wire/bus/agreed_keys.hpp"
 
@@ -36,6 +37,8 @@ class Translator {
     Translator(const ClusterState& state, const AskedHere& here) : state_(state), here_(here) {}
 
     Answer operator()(const wire::InviteChange& change) const {
+        if (state_.level < keyless_token_level)
+            return needs_upgrade("`inquest invite`", keyless_token_level);
         AgreedMember member{.id = state_.next_id(),
                             .name = change.name,
                             .role = change.role,
@@ -50,9 +53,9 @@ class Translator {
         wire::Secret secret{};
         ::randombytes_buf(secret.data(), secret.size());
         member.invitation = wire::digest(secret);
-        if (change.token_life && state_.level >= 4)
-            member.token_expires = std::time(nullptr) - here_.seconds_ahead +
-                                   *change.token_life / std::chrono::seconds(1);
+        member.token_expires =
+            std::time(nullptr) - here_.seconds_ahead +
+            change.token_life.value_or(std::chrono::hours(1)) / std::chrono::seconds(1);
         const AgreedMember* known = state_.member(change.name);
         if (known != nullptr && known->join_state == AgreedMember::JoinState::invited)
             return AskedChange{reinvited(known->id, std::move(member)), secret};

@@ -223,7 +223,10 @@ tl::expected<LedgerStart, std::string> begin_from_copy(const fs::path& state,
     return start;
 }
 
-void end_bootstrap(const fs::path& state) { files::remove_own_file(begin_file(state)); }
+void end_bootstrap(const fs::path& state) {
+    files::remove_own_file(state / "join-seed");
+    files::remove_own_file(begin_file(state));
+}
 
 void mark_removed(const fs::path& state, std::string_view word) {
     // If the disk is full, the members send the removal notice again.

@@ -3,6 +3,7 @@
 //
 //   STATE/begin      written by `inquest init` or `join`: "found UUID", "join MEMBER SECRET", or
 //                    "restore WALL PERSON" with a backup in STATE/restore; deleted when done
+//   STATE/join-seed  the secret with which `inquest join` has fetched the keys; deleted with it
 //   STATE/member     this node's member id. If it exists without ledger.db, the ledger is lost,
 //                    and the node does not vote
 //   STATE/removed    the cluster has removed this node; it stays out until it is reset

@@ -1,9 +1,11 @@
 #include "heartbeat/daemon/membership/ledger_replies.hpp"
 
 #include "heartbeat/config/agreed.hpp"
+#include "heartbeat/core/cluster/token_rules.hpp"
 #include "heartbeat/core/settings/quorum.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
 #include "heartbeat/daemon/host/json_text.hpp"
+#include "heartbeat/daemon/host/wall_time.hpp"
 #include "heartbeat/daemon/membership/lost_majority.hpp"
 #include "heartbeat/reboot_reason/wall.hpp"
 #include "heartbeat/wire/bus/join_token.hpp"
@@ -63,6 +65,7 @@ ordered_json member(const AgreedMember& member, const LedgerContext& k) {
             {"may_vote", member.may_vote == Vote::yes},
             {"votes", member.votes == Vote::yes},
             {"standing", word(member.join_state)},
+            {"expired", has_expired_invitation(member, wall_seconds())},
             {"maintenance", member.maintenance == Maintenance::on},
             {"keeps_vms", member.keeps_vms},
             {"enforcement", enforcement_of(member)},
@@ -372,16 +375,11 @@ std::string token_reply(const LedgerContext& k, const std::string& node, const w
     if (wire::digest(secret) != member->invitation)
         return error_reply("no token", "the secret is not that of " + node + "'s invitation",
                            "invite it again");
-    if (state.level >= 4 && state.token_keys.size() != state.keys.size())
-        return error_reply("no token", "the cluster key has changed since the invitation",
-                           "invite it again");
     wire::JoinToken token{.member = member->id,
                           .secret = secret,
                           .expires_seconds = expires_seconds,
-                          .cluster = state};
-    token.cluster.requests.clear();
+                          .cluster = wire::without_secrets(state)};
     token.cluster.vms = {};
-    token.cluster.notice_key.reset();
     return dump({{"token", wire::encode(token)}});
 }
 

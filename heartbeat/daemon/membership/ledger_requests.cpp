@@ -1,5 +1,6 @@
 #include "heartbeat/daemon/membership/ledger_requests.hpp"
 
+#include "heartbeat/core/cluster/token_rules.hpp"
 #include "heartbeat/daemon/host/wall_time.hpp"
 #include "heartbeat/daemon/membership/asked_changes.hpp"
 #include "heartbeat/daemon/membership/lost_majority.hpp"
@@ -144,6 +145,7 @@ std::string LedgerRequests::ask(const wire::Request& request, AgreementRunner& r
     if (const auto* again = std::get_if<Reinvited>(&entry->body)) {
         reply["id"] = again->member.value;
         reply["anew"] = true;
+        reply["was_used"] = is_token_used(*state.member(again->member));
     }
     if (const auto* unguarded = std::get_if<VmUnguarded>(&entry->body))
         describe_keeper(*unguarded, state, reply);

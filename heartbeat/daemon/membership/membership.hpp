@@ -28,6 +28,7 @@
 #include <memory>
 #include <optional>
 #include <set>
+#include <span>
 #include <string>
 #include <utility>
 #include <vector>
@@ -91,6 +92,14 @@ class Membership {
     }
     void propose(const wire::DefinitionProposal& proposal) {
         if (runner_ && !removed()) runner_->propose(proposal);
+    }
+    /// As in KeyRequests.
+    wire::Bytes answer_key_request(std::span<const std::byte> datagram, PathId path, Instant now) {
+        if (!runner_ || removed()) return {};
+        return runner_->key_requests().answer(datagram, path, now);
+    }
+    void submit_token_use() {
+        if (runner_ && !removed()) runner_->key_requests().submit_next();
     }
     /// A node that is no known member sends valid heartbeats from this address.
     void add_unknown_peer(MemberId sender, PathId path, const std::string& address);

@@ -204,7 +204,7 @@ tl::expected<ledger::Restored, std::string> restored_ledger(
     forget_boots(base, boot);
     base.keys = wire::agreed_keys(keys);
     base.keys.resize(std::min<std::size_t>(base.keys.size(), 1));
-    note_token(base);  // the backup knows no later invitation
+    note_token(base);  // the backup does not say whether a token of 0.5 holds that key
     const auto begun = new_generation(base, ledger::Term(backup->term + 1),
                                       recovery_entry(base, here.self, user, wall_seconds));
     if (!begun)

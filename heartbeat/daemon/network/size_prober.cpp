@@ -19,17 +19,21 @@ constexpr Duration size_targets_interval = std::chrono::seconds(2);
 // NOLINTNEXTLINE(cppcoreguidelines-virtual-class-destructor): the class is final
 class SizeProbeSink final : public Port::Sink {
  public:
-    SizeProbeSink(Traffic& traffic, PathId path) : traffic_(traffic), path_(path) {}
+    SizeProbeSink(Traffic& traffic, Port& port, PathId path, Instant now)
+        : traffic_(traffic), port_(port), path_(path), now_(now) {}
 
-    void datagram(Port::Datagram bytes, const paths::Endpoint&, Instant arrived) override {
-        traffic_.take_size_probe(bytes, path_, arrived);
+    void datagram(Port::Datagram bytes, const paths::Endpoint& from, Instant arrived) override {
+        if (!traffic_.take_size_probe(bytes, path_, arrived))
+            traffic_.answer_key_request(bytes, port_, path_, from, now_);
     }
     void event(const Event&) override {}
     void poison_pill(const wire::PoisonPill&) override {}
 
  private:
     Traffic& traffic_;
+    Port& port_;
     PathId path_;
+    Instant now_;
 };
 
 }  // namespace
@@ -44,7 +48,7 @@ void SizeProber::tick(const Clocks& clocks, const Node& node) {
         choose_targets();
     }
     for (const auto& [path, side] : ip_sides_) {
-        SizeProbeSink sink(traffic_, path);
+        SizeProbeSink sink(traffic_, *side.port, path, now);
         side.port->drain(clocks, sink);
     }
     const auto loss = [&](PathId path, MemberId peer) { return node.loss_from(path, peer); };

@@ -2,7 +2,7 @@
 // FullSizeWatch. No call waits.
 //
 // They use the sockets of the heartbeats. An `rdma` path gets a UDP socket for them, because the
-// ledger and migrations use its IP side.
+// ledger and migrations use its IP side. An invited machine asks for the keys there too.
 #pragma once
 
 #include "heartbeat/config/host_config.hpp"

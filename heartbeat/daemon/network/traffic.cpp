@@ -3,6 +3,7 @@
 #include "heartbeat/base/words.hpp"
 #include "heartbeat/wire/beats/size_probe.hpp"
 #include "heartbeat/wire/bus/agreed_keys.hpp"
+#include "heartbeat/wire/bus/key_exchange.hpp"
 
 #include <variant>
 
@@ -119,6 +120,8 @@ Port::FinalLog Traffic::take_final_log() {
 void Traffic::take(std::span<const std::byte> datagram, const Origin& origin, Node& node,
                    Actions& out) {
     if (take_size_probe(datagram, origin.path, origin.arrived)) return;
+    if (answer_key_request(datagram, port(origin.path.value), origin.path, origin.from, origin.now))
+        return;
     const auto decoded = wire::decode(datagram, keyring_, beat_);
     if (decoded) {
         if (!node.roster().index_of(beat_.sender) && beat_.via == no_member_id)
@@ -146,6 +149,14 @@ bool Traffic::take_size_probe(Port::Datagram datagram, PathId path, Instant arri
     const auto probe = wire::decode_size_probe(datagram, keyring_);
     if (probe && probe->path == path) full_size_.heard(*probe, arrived);
     return wire::looks_like_size_probe(datagram);
+}
+
+bool Traffic::answer_key_request(Port::Datagram datagram, Port& port, PathId path,
+                                 const paths::Endpoint& from, Instant now) {
+    if (!on_key_request_ || !wire::decode_key_request(datagram)) return false;
+    if (const wire::Bytes reply = on_key_request_(datagram, path, now); !reply.empty())
+        port.answer(reply, from);
+    return true;
 }
 
 void Traffic::on_non_member(const Origin& origin, wire::KeyId key) {

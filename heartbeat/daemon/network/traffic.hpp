@@ -15,6 +15,7 @@
 #include "heartbeat/wire/beats/pulse.hpp"
 #include "heartbeat/wire/beats/removal_notice.hpp"
 #include "heartbeat/wire/bytes/keys.hpp"
+#include "heartbeat/wire/bytes/packing.hpp"
 
 #include <array>
 #include <cstdint>
@@ -56,6 +57,12 @@ class Traffic {
     /// Called with the id, path and address of a sender that is not a configured member.
     using OnUnknownSender = std::function<void(MemberId, PathId, const paths::Endpoint&)>;
     void on_unknown_sender(OnUnknownSender callback) { on_unknown_sender_ = std::move(callback); }
+    /// Returns the reply to an invited machine's request for the keys; empty: none.
+    using OnKeyRequest = std::function<wire::Bytes(Port::Datagram, PathId, Instant)>;
+    void on_key_request(OnKeyRequest callback) { on_key_request_ = std::move(callback); }
+    /// Returns false if the datagram is no such request. `port` has received it.
+    bool answer_key_request(Port::Datagram datagram, Port& port, PathId path,
+                            const paths::Endpoint& from, Instant now);
     /// The notice of this node's own removal, if one has arrived since the last call.
     std::optional<wire::RemovalNotice> take_removal_notice() {
         return std::exchange(removal_notice_, {});
@@ -128,6 +135,7 @@ class Traffic {
     MemberId self_;
     RemovedAt removed_at_;
     OnUnknownSender on_unknown_sender_;
+    OnKeyRequest on_key_request_;
     Instant notice_sent_at_{};
     std::optional<wire::RemovalNotice> removal_notice_;
     std::optional<wire::PoisonPill> poison_pill_;

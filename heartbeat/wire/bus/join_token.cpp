@@ -17,7 +17,8 @@ namespace inquest::wire {
 namespace {
 
 constexpr std::string_view token_mark = "inquest-join-";
-constexpr std::string_view token_version = "1.";
+constexpr std::string_view token_version = "2.";
+constexpr std::string_view version_with_keys = "1.";
 
 template <typename Pack>
 void head(Pack& pack, typename Pack::template Of<JoinToken>& token) {
@@ -28,10 +29,10 @@ void head(Pack& pack, typename Pack::template Of<JoinToken>& token) {
 
 constexpr std::size_t token_head_bytes = 2 + sizeof(Secret) + 8;
 
-/// A join needs a cluster, a key and the invited member.
+/// A join needs a cluster and the invited member.
 bool is_invitation(const JoinToken& token) {
     const ClusterState& cluster = token.cluster;
-    return cluster.founded() && !cluster.keys.empty() && cluster.member(token.member) != nullptr;
+    return cluster.founded() && cluster.member(token.member) != nullptr;
 }
 
 std::optional<JoinToken> decode_fields(std::span<const std::byte> bytes) {
@@ -64,7 +65,9 @@ tl::expected<JoinToken, TokenRefusal> decode_token_line(std::string_view text) {
     if (!text.starts_with(token_mark)) return tl::unexpected(TokenRefusal::no_token);
     text.remove_prefix(token_mark.size());
     if (token_version.starts_with(text)) return tl::unexpected(TokenRefusal::truncated);
-    if (!text.starts_with(token_version)) return tl::unexpected(TokenRefusal::version);
+    const bool holds_keys = text.starts_with(version_with_keys);
+    if (!holds_keys && !text.starts_with(token_version))
+        return tl::unexpected(TokenRefusal::version);
     text.remove_prefix(token_version.size());
     const std::string_view note = note_in(text);
     if (!note.empty()) text.remove_prefix(note.size() + 1);
@@ -76,6 +79,7 @@ tl::expected<JoinToken, TokenRefusal> decode_token_line(std::string_view text) {
         return tl::unexpected(TokenRefusal::truncated);
     auto token = decode_fields(fields);
     if (!token) return tl::unexpected(TokenRefusal::malformed);
+    if (holds_keys) return tl::unexpected(TokenRefusal::outdated);
     return std::move(*token);
 }
 

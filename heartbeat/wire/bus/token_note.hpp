@@ -1,5 +1,5 @@
-// A token may carry a note of the inviting node's wizard: "inquest-join-1.NOTE.FIELDS". The seal
-// covers it. Releases before 0.5 cannot read such a token, so only a cluster of level 4 makes one.
+// A token may carry a note of the inviting node's wizard: "inquest-join-2.NOTE.FIELDS". The seal
+// covers it.
 #pragma once
 
 #include "heartbeat/wire/bus/join_token.hpp"

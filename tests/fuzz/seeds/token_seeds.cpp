@@ -23,7 +23,6 @@ wire::JoinToken token() {
         member.addresses = {{PathId(0), "192.0.2." + std::to_string(id)}};
         cluster.members.push_back(member);
     }
-    cluster.keys.push_back({.number = KeyNumber(1)});
     cluster.newest_id = MemberId(2);
     return made;
 }

@@ -77,7 +77,7 @@ def inquestd_is_stopped(lab: Lab) -> None:
 
 def a_node_never_joins(lab: Lab) -> None:
     lab.must("n1", "inquest", "invite", "n4", *lab.record().plan.placed("n4"))
-    item = await_items(lab, ALL, "node-invited n4", "token-holds-key", saying="`inquest remove")
+    item = await_items(lab, ALL, "node-invited n4", saying="`inquest remove")
     follow(lab, item, "inquest remove")
     await_no_item(lab, ALL)
 

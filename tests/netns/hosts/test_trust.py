@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import base64
 import contextlib
+import hashlib
 import json
 import os
 import re
@@ -14,6 +16,7 @@ from pathlib import Path
 
 import hypervisor
 import power
+from agreed import member_of
 from check import (
     accusations,
     ask,
@@ -25,7 +28,6 @@ from check import (
     needs,
     stays,
 )
-from control_socket import await_fresh_keys
 from guests import virsh
 from lab_steps.bad_input import FLOOD, capture, refused
 from lab_steps.commands import NOBODY
@@ -225,63 +227,75 @@ def test_text_stays_text_in_messages(lab: Lab) -> None:
     expect("<b>" not in chat, f"Slack sees no markup: {chat}")
 
 
-@needs(nodes=2, vms=1, members="nobody", bound=600, on_request=True)
+def gets_no_keys(lab: Lab, node: str, token: str, why: str) -> None:
+    said = lab.run(node, "inquest", "join", "-", text=token)
+    expect(said.code == 1 and why in said.err, f"the token is refused with {why!r}: {said}")
+    expect(lab.run(node, "test", "-e", KEYS).code != 0, f"{node} has no keys")
+
+
+@needs(nodes=2, members="nobody")
 def test_an_expired_token_opens_nothing(lab: Lab) -> None:
     lab.make_cluster(["n1"])
-    set_up(lab, "n1")
-    placed = lab.record().plan.placed("n2")
-    invite = ("inquest", "invite", "n2", *placed, "--expires")
+    invite = ("inquest", "invite", "n2", *lab.record().plan.placed("n2"), "--expires")
     token = lab.must("n1", *invite, "1s").out
     time.sleep(2)
-    said = lab.run("n2", "inquest", "join", "-", text=token)
-    expect(said.code == 1 and "expired" in said.err, f"an expired token is refused: {said}")
+    gets_no_keys(lab, "n2", token, "by this node's clock")
 
-    # A join that reaches nobody leaves the token's key on the host.
-    token = lab.must("n1", *invite, "1h").out
+    # The wizard resumes a join without the token, so only the coordinator knows of the expiry.
+    token = lab.must("n1", *invite, "10s").out
     lab.cut("n2", "lan-*")
-    expect(lab.run("n2", "inquest", "join", "-", "--timeout", "3s", text=token).code, "no join")
-    lab.stop_daemon("n2")
+    said = lab.run("n2", "inquest", "join", "-", "--timeout", "2s", text=token)
+    expect(said.code == 1 and f"UDP port {BEAT_PORT}" in said.err, f"no member answers: {said}")
     lab.heal_all()
-    lab.must("n1", *invite, "1h")  # voids that token
-    lab.must("n2", "inquest-migration", "on")
-    connect = ("virsh", "-c", f"qemu+tls://{address(lab, 'n1')}/system?no_verify=1", "list")
-    eventually(lambda: lab.run("n2", *connect).code == 0, "its key opens n1's libvirt")
-    lab.must("n1", *invite, "1s")
-    await_fresh_keys(lab.record(), ["n1"])
-    eventually(lambda: lab.run("n2", *connect).code != 0, "until the invitation has expired")
+    eventually(lambda: member_of(lab, "n1", "n2")["expired"], "the invitation expires")
+    said = lab.run("n2", "inquest", "setup", "--this-node", text=9 * "\n")
+    expect("the token has expired" in said.err, f"the coordinator refuses it: {said}")
+    expect(lab.run("n2", "test", "-e", KEYS).code != 0, "n2 has no keys")
+    lab.join("n1", "n2")
 
 
 def accepted_keys(lab: Lab, node: str) -> set[str]:
     return set(re.findall("[0-9a-f]{64}", lab.must(node, "cat", KEYS).out))
 
 
-@needs(nodes=3, members="nobody", disk=True, bound=600)
+def bytes_of(token: str) -> bytes:
+    return base64.urlsafe_b64decode(token.strip().rpartition(".")[2] + "==")
+
+
+def shows_no_secret(lab: Lab, node: str, secrets: list[str]) -> None:
+    everything = "inquest events --json; inquest bundle /tmp/b; cat /tmp/b /var/*/inquest*.log"
+    shown = lab.run(node, "sh", "-c", f"{everything} /proc/[0-9]*/cmdline | tr -cd ' -~'").out
+    expect("inquestd" in shown and "has used its token" in shown, f"{node} shows its records")
+    expect(not any(secret in shown for secret in secrets), f"those of {node} hold no secret")
+
+
+@needs(nodes=4, members="nobody", bound=600)
 def test_a_used_token_opens_nothing(lab: Lab) -> None:
-    def is_reported() -> bool:
-        return "token-holds-key" in {one["code"] for one in ask(lab, "n1", "health")["advice"]}
+    """n3 is away all the time."""
+    lab.make_cluster(["n1", "n2", "n3"])
+    held = accepted_keys(lab, "n1")
+    lab.kill("n3")
+    invite = ("inquest", "invite", "n4", *lab.record().plan.placed("n4"))
+    token = lab.must("n1", *invite).out
+    expect(not any(key in bytes_of(token).hex() for key in held), "the token holds no key")
+    lab.must("n4", "inquest", "join", "-", "--no-start", text=token)
+    expect(accepted_keys(lab, "n4") == held, "its first use brings the keys")
+    lab.must("n4", "inquest", "reset-node", "--yes")
+    gets_no_keys(lab, "n4", token, "used before")
 
-    nodes, backup = ["n1", "n2"], "/var/lib/inquest/early.backup"
-    lab.make_cluster(["n1"])
-    expect(not is_reported(), "no token exists yet")
-    lab.must("n1", "inquest", "invite", "n3", *lab.record().plan.placed("n3"))
-    lab.join("n1", "n2")
-    await_all(lab, "alive", nodes)
-    held = accepted_keys(lab, "n2")
-    lab.must("n1", "inquest", "ledger", "backup", backup)
-    expect(is_reported(), "the key stays while n3 is invited")
-    lab.join("n1", "n3")
-    await_fresh_keys(lab.record(), nodes)
-    eventually(lambda: not any(held & accepted_keys(lab, one) for one in nodes), "then it goes")
-    expect(not is_reported(), "and so does the advice")
+    again = lab.must("n1", *invite)
+    expect("has fetched the cluster's keys" in again.err, f"`invite` tells of the use: {again.err}")
+    lab.run("n4", "inquest", "join", "-", "--timeout", "15s", text=again.out)
+    eventually(lambda: member_of(lab, "n1", "n4")["votes"], "n4 joins with a new token")
+    secret = bytes_of(again.out)[2:18]
+    digest = hashlib.blake2b(secret, digest_size=16)
+    for node in ("n1", "n4"):
+        shows_no_secret(lab, node, [again.out.strip(), secret.hex(), digest.hexdigest(), *held])
+    lab.start("n3")
     await_all(lab, "alive")
-    expect(not any(refused(lab, one).get("key") for one in nodes), "no heartbeat was refused")
-
-    for node in ("n2", "n3"):
-        lab.kill(node)
-    lab.stop_daemon("n1")
-    lab.must("n1", "sh", "-c", "rm /var/lib/inquest/ledger.db*")
-    lab.must("n1", "inquest", "ledger", "restore", backup, "--for-real", "--confirm", "lab")
-    expect(not held & accepted_keys(lab, "n1"), "an earlier backup restores without that key")
+    lab.must("n4", "inquest", "reset-node", "--yes")
+    gets_no_keys(lab, "n4", again.out, "used before")
+    expect(accepted_keys(lab, "n1") == held, "no join has changed the key")
 
 
 @needs(nodes=2, vms=1, members="ledger", bound=600, on_request=True)

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from control_socket import await_fresh_keys
 from laboratory import Lab
 
 LEG = "leg-b"
@@ -26,5 +25,4 @@ def found_with_frames(lab: Lab) -> list[str]:
         placed = ("--address", f"{lan.name}={plan.address(node, lan)}", "--address", leg)
         token = lab.must(first, "inquest", "invite", node, *placed).out
         lab.must(node, "inquest", "join", "-", text=token)
-    await_fresh_keys(lab.record(), names)
     return names

@@ -6,12 +6,13 @@ from __future__ import annotations
 import os
 import shutil
 import signal
+from pathlib import Path
 
 import power
 from agreed import coordinator, key_waits, ledger, member_of, names, refused, voters
 from check import await_all, await_verdict, events, eventually, expect, needs, nobody_lost, status
 from lab_steps.condemnations import MEMBERS
-from laboratory import Lab
+from laboratory import Lab, Output
 
 
 @needs(**MEMBERS)
@@ -147,6 +148,11 @@ def test_bad_tokens_and_clashes_are_refused(lab: Lab) -> None:
     token = lab.must("n1", "inquest", "invite", "n2", *plan.placed("n2")).out
     refused(lab.run("n2", "inquest", "join", "-", text=token[: len(token) // 2]), "truncated")
     refused(lab.run("n2", "inquest", "join", "-", text="hello"), "not a token")
+    for kept in sorted(Path(__file__).parents[2].glob("compat/*/token.txt")):
+        refused(lab.run("n2", "inquest", "join", "-", text=kept.read_text()), "0.5 or before")
+    as_argument = lab.run("n2", "inquest", "join", token.strip())
+    refused(as_argument, "on the command line")
+    expect(token.strip() not in as_argument.err, "the error does not repeat the token")
     expect(
         lab.run("n2", "test", "-e", "/etc/inquest/node.toml").code != 0,
         "a refused token leaves nothing behind",
@@ -235,7 +241,7 @@ def test_rekey_loses_no_beat(lab: Lab) -> None:
 
 @needs(nodes=2, members="nobody")
 def test_token_of_a_number_that_was_removed(lab: Lab) -> None:
-    """Who has begun with an old token is told how to begin with the new one, and can."""
+    """A node that has begun with a withdrawn token joins with the new one, without a reset."""
     plan = lab.record().plan
     lab.make_cluster(["n1"])
     invite = ("inquest", "invite", "n2", *plan.placed("n2"))
@@ -243,11 +249,8 @@ def test_token_of_a_number_that_was_removed(lab: Lab) -> None:
     lab.must("n1", "inquest", "remove", "n2")
     lab.must("n1", "inquest", "rekey")
     join = ("inquest", "join", "-", "--timeout", "8s")
-    failed = lab.run("n2", *join, text=old)
-    expect(failed.code == 1, f"the old token opens nothing: {failed}")
+    refused(lab.run("n2", *join, text=old), "replaced or withdrawn")
     new = lab.must("n1", *invite).out
-    refused(lab.run("n2", *join, text=new), "reset-node")
-    lab.must("n2", "inquest", "reset-node", "--yes")
     lab.must("n2", "inquest", "join", "-", text=new)
     await_all(lab, "alive")
 

@@ -11,35 +11,6 @@ from agreed import member_of, refused
 from check import await_all, await_verdict, eventually, expect, needs
 from laboratory import Lab
 
-# Runs `inquest` through a relay, which changes the key before the first request for a token.
-REKEY_BETWEEN = """import json, socket, subprocess, sys, threading
-def relay():
-    is_due = True
-    while True:
-        with server.accept()[0] as client, socket.socket(server.family, server.type) as daemon:
-            request = client.recv(1 << 20)
-            if is_due and json.loads(request)["verb"] == "token":
-                is_due = False
-                subprocess.run(["inquest", "rekey"])
-            daemon.connect("/run/inquest/inquestd.sock")
-            daemon.send(request)
-            client.send(daemon.recv(1 << 20))
-server = socket.socket(socket.AF_UNIX, socket.SOCK_SEQPACKET)
-server.bind("/tmp/inquestd.sock")
-server.listen()
-threading.Thread(target=relay, daemon=True).start()
-sys.exit(subprocess.call(["inquest", "--run", "/tmp", *sys.argv[1:]]))
-"""
-
-
-@needs(nodes=2, members="nobody")
-def test_a_rekey_between_invitation_and_token(lab: Lab) -> None:
-    lab.make_cluster(["n1"])
-    placed = lab.record().plan.placed("n2")
-    done = lab.must("n1", "/usr/bin/python3", "-c", REKEY_BETWEEN, "invite", "n2", *placed)
-    expect("sign with the new key" in done.err and "invited before" not in done.err, f"{done}")
-    lab.must("n2", "inquest", "join", "-", text=done.out)
-
 
 def invite(lab: Lab, node: str) -> str:
     return lab.must("n1", "inquest", "invite", node, *lab.record().plan.placed(node)).out
@@ -71,8 +42,8 @@ def waiting_rekey(lab: Lab) -> Iterator[IO[str]]:
 
 
 @needs(nodes=4, members="nobody")
-def test_a_rekey_voids_a_token_that_holds_the_waiting_key(lab: Lab) -> None:
-    """A key that waits may be in a token, or known to a removed node."""
+def test_a_rekey_voids_a_token_from_the_time_of_a_waiting_key(lab: Lab) -> None:
+    """A key that waits may be known to a removed node, and so may an invitation."""
     lab.make_cluster(["n1", "n2", "n3"])
     token = invite_while_a_key_waits(lab)
     with waiting_rekey(lab) as output:

@@ -11,7 +11,6 @@ from dataclasses import dataclass
 import power
 from agreed import await_agreement, coordinator, ledger
 from check import await_all, eventually, expect, needs
-from control_socket import await_fresh_keys
 from fault_points import ENDED_BY_KILL, Point, Running, admit
 from laboratory import Lab, Output
 
@@ -158,6 +157,17 @@ BEGINNING = command(
     "after rename /cluster.keys",
     "after rename /cluster.toml",
     "after rename /node.toml",
+    "before connect inquestd.sock",
+    'after send "ledger"',
+)
+#: The token is used up between the seed and the keys.
+JOINING = command(
+    "after rename /begin",
+    "after rename /cluster.toml",
+    "after rename /node.toml",
+    "after rename /join-seed",
+    "before rename /cluster.keys",
+    "after rename /cluster.keys",
     "before connect inquestd.sock",
     'after send "ledger"',
 )
@@ -347,7 +357,6 @@ def comes(lab: Lab, inviting: list[Kill], joining: list[Kill]) -> None:
     join = Trial(NEWCOMER, ("inquest", "join", "-"), joining, MEMBERS, is_member, token)
     join.run(lab)
     nothing_to_begin(lab, NEWCOMER)
-    await_fresh_keys(lab.record(), [*MEMBERS, NEWCOMER])
 
 
 def goes(lab: Lab, verb: str, kills: list[Kill]) -> None:
@@ -367,7 +376,7 @@ def test_members(lab: Lab) -> None:
     cluster(lab)
     asked = [*ASKING, *command('before send "token"', 'after send "token"')]
     for inviting, joining, verb, leaving in (
-        (asked, BEGINNING, "leave", command('before send "ask"', 'after send "ask"')),
+        (asked, JOINING, "leave", command('before send "ask"', 'after send "ask"')),
         (node(f"before {LOG}"), [FIRST_START], "leave", node("before rename /removed")),
         (
             [*leader(f"before {LOG}"), *leader(f"after {LOG}")],

@@ -73,7 +73,7 @@ def test_wrong_answers_change_nothing(lab):
         'cluster = "prod"\npaths = ["lan-z"]\n': "answers:2: paths",
         'cluster = "prod"\narm = "perhaps"\n': "answers:2: arm",
         f"bmc.password = {PASSWORD}\n": "answers:1:",
-        'token = "inquest-join-1.AAAA"\n': "cut off",
+        'token = "inquest-join-2.AAAA"\n': "cut off",
         "": "action: is missing",
     }.items():
         said = scripted(lab, "n1", text)

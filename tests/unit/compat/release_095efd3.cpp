@@ -70,8 +70,7 @@ TEST_CASE("compat 095efd3: a backup and a token are read") {
     check_settings(backup->state);
     CHECK(wire::encode(*backup) == store::contents(kept("095efd3", "cluster.backup")));
     const auto token = wire::decode_token(store::contents(kept("095efd3", "token.txt")));
-    REQUIRE(token.has_value());
-    CHECK(token->cluster.name == "lab");
+    CHECK(token == tl::unexpected(wire::TokenRefusal::outdated));
 }
 
 }  // namespace inquest::test::release_095efd3_test

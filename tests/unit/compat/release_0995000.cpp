@@ -56,8 +56,7 @@ TEST_CASE("compat 0995000: a backup and a token are read") {
     REQUIRE(backup.has_value());
     CHECK(backup->state.vms.list.size() == 2);
     const auto token = wire::decode_token(store::contents(kept("0995000", "token.txt")));
-    REQUIRE(token.has_value());
-    CHECK(token->cluster.name == "lab");
+    CHECK(token == tl::unexpected(wire::TokenRefusal::outdated));
 }
 
 }  // namespace inquest::test::release_0995000_test

@@ -57,8 +57,7 @@ TEST_CASE("compat 389b6ca: a backup and a token are read") {
     CHECK(backup->state.vms.list.size() == 2);
     CHECK(wire::encode(*backup) == store::contents(kept("389b6ca", "cluster.backup")));
     const auto token = wire::decode_token(store::contents(kept("389b6ca", "token.txt")));
-    REQUIRE(token.has_value());
-    CHECK(token->cluster.name == "lab");
+    CHECK(token == tl::unexpected(wire::TokenRefusal::outdated));
 }
 
 }  // namespace inquest::test::release_389b6ca_test

@@ -72,8 +72,7 @@ TEST_CASE("compat dbe9fb9: a backup and a token are read") {
     check_settings(backup->state);
     CHECK(wire::encode(*backup) == store::contents(kept("dbe9fb9", "cluster.backup")));
     const auto token = wire::decode_token(store::contents(kept("dbe9fb9", "token.txt")));
-    REQUIRE(token.has_value());
-    CHECK(token->cluster.name == "lab");
+    CHECK(token == tl::unexpected(wire::TokenRefusal::outdated));
 }
 
 }  // namespace inquest::test::release_dbe9fb9_test

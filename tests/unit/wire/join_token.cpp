@@ -28,7 +28,7 @@ tl::expected<JoinToken, TokenRefusal> changed(std::size_t place, char letter) {
 
 TEST_CASE("a token is the same on both sides") {
     const std::string text = encode(token());
-    CHECK(text.starts_with("inquest-join-1."));
+    CHECK(text.starts_with("inquest-join-2."));
     CHECK(text.find_first_of(" \n\t+/=") == std::string::npos);
     const auto decoded = decode_token(text);
     REQUIRE(decoded.has_value());
@@ -74,10 +74,10 @@ TEST_CASE("what is no token of this version says so") {
     const Row rows[] = {
         {"nothing", "", TokenRefusal::no_token},
         {"something else", "ssh-ed25519 AAAA", TokenRefusal::no_token},
-        {"of a later version", "inquest-join-2.AAAA", TokenRefusal::version},
+        {"of a later version", "inquest-join-3.AAAA", TokenRefusal::version},
         {"of no version", "inquest-join-", TokenRefusal::truncated},
-        {"only its beginning", "inquest-join-1.", TokenRefusal::truncated},
-        {"longer than any token", "inquest-join-1." + std::string(token_text_max, 'A'),
+        {"only its beginning", "inquest-join-2.", TokenRefusal::truncated},
+        {"longer than any token", "inquest-join-2." + std::string(token_text_max, 'A'),
          TokenRefusal::no_token},
     };
     for (const Row& row : rows) {
@@ -90,9 +90,6 @@ TEST_CASE("a whole token with which nobody could join is malformed") {
     JoinToken stranger = token();
     stranger.member = MemberId(9);
     CHECK(decode_token(encode(stranger)).error() == TokenRefusal::malformed);
-    JoinToken keyless = token();
-    keyless.cluster.keys.clear();
-    CHECK(decode_token(encode(keyless)).error() == TokenRefusal::malformed);
     JoinToken unfounded = token();
     unfounded.cluster.generation = 0;
     CHECK(decode_token(encode(unfounded)).error() == TokenRefusal::malformed);
