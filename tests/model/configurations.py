@@ -21,6 +21,7 @@ INVARIANTS = {
     "loss_applied": "1 (a node with a lease does not know its loss)",
     "memory_current": "1 (a guest resumes with memory that is older than its disks)",
     "own_disk": "`no-outdated-disk` (a guest starts from a replica)",
+    "newest_disk": "1 (a guest starts from an outdated disk)",
     "at_most_once": "`linearizable` (a request takes effect twice)",
     "answer_true": "`linearizable` (an answer is false)",
 }
@@ -45,6 +46,7 @@ RECOVERY = Model("recovery.pml", "recovery.pml", "goal of recovery")
 UNBEGUN = Model("unbegun.pml", "unbegun.pml", "goal of unbegun")
 SHARE = Model("share.pml", "share.pml", "goal of share")
 UNOWNED = Model("unowned.pml", "unowned.pml", "goal of unowned")
+DISK_NOTE = Model("disk_note.pml", "disk_note.pml", "goal of disk-note")
 RESTORED = Model("restored.pml", "restored.pml", "goal of restored")
 HANDOVER = Model("handover.pml", "handover.pml", "goal of handover")
 REQUESTS = Model("requests.pml", "requests.pml", "goal of requests")
@@ -136,6 +138,12 @@ CONFIGURATIONS = (
         "two nodes prove that they have one folder, while it is copied and replicated",
         (),
         model=SHARE,
+    ),
+    Configuration(
+        "disk-note",
+        "the disk of a guest changes while its owner is cut off, or its guard is down",
+        (),
+        model=DISK_NOTE,
     ),
     Configuration(
         "unowned",
@@ -559,6 +567,16 @@ DROPPED = (
             "unowned", "DROP_STOP_IS_CONFIRMED", ONE_GUEST),
     Dropped("backup-has-owner", "X backs a guest up without owning it",
             "unowned", "DROP_BACKUP_HAS_OWNER", ONE_GUEST),
+    Dropped("start-follows-the-note", "Y starts from the agreed disk",
+            "disk-note", "DROP_START_FOLLOWS_THE_NOTE", "newest_disk"),
+    Dropped("unwatched-is-marked", "inquestd leaves the guest of an absent guard unmarked",
+            "disk-note", "DROP_UNWATCHED_IS_MARKED", "newest_disk"),
+    Dropped("listing-ends-the-mark", "a guard ends that mark by an old listing",
+            "disk-note", "DROP_LISTING_ENDS_THE_MARK", "newest_disk"),
+    Dropped("note-before-agreement", "X offers a disk while an outdated note lies beside it",
+            "disk-note", "DROP_NOTE_BEFORE_AGREEMENT", "newest_disk"),
+    Dropped("offer-may-be-agreed", "X forgets an offer that it has not heard of again",
+            "disk-note", "DROP_OFFER_MAY_BE_AGREED", "newest_disk"),
     Dropped("restored-hears-all", "a copy asks only a majority, itself included",
             "restored", "DROP_RESTORED_HEARS_ALL", ONE_GUEST),
     Dropped("restored-knows-log", "a copy votes by its own log",
