@@ -66,6 +66,17 @@ void Guard::ask_storage(const Tasks& tasks) {
                         };
                     });
     }
+    for (const auto& [uuid, name] : tasks.peeks)
+        reconciler_.peeked(uuid, hypervisor_->peek(name), read_clocks());
+    for (const NoteUpdate& note : tasks.notes) {
+        const VmUuid uuid = note.owner.uuid;
+        lanes_.take("note " + uuid_text(uuid), [this, uuid, job = hypervisor_->note_updater(note)] {
+            return [this, uuid, result = service::without_shortage(job)] {
+                reconciler_.updated_note(uuid, result, read_clocks());
+                act_soon();
+            };
+        });
+    }
     for (const auto& record : tasks.definitions) {
         lanes_.take("definitions", [this, record, state = state_] {
             const auto error = service::without_shortage(

@@ -30,6 +30,12 @@ VmFinding of_drift(const ClusterState& state, const GuardedVm& vm) {
                             vm.drift.about),
                 fmt::format("move them to shared storage: {}", remedies_for(vm).move_disks)};
     const bool is_left = !is_owned(state, vm);
+    if (vm.drift.what == VmDrift::What::unwatched)
+        return {"changing", node,
+                fmt::format("no guard watches its disks on {}, so they may have changed", node),
+                is_left ? "bring that node back, or see docs/reference/vms.md for --from-agreed"
+                        : "start inquest-guardd there; no other node starts the VM until then",
+                is_left};
     return {"changing", node,
             fmt::format("its disks are changing on {} ({})", node, vm.drift.about),
             is_left ? "bring that node back, or see docs/reference/vms.md for --from-agreed"

@@ -7,6 +7,7 @@
 #include "heartbeat/placement/going_down.hpp"
 #include "heartbeat/wire/bus/released_sentences.hpp"
 #include "heartbeat/wire/local/fence_line.hpp"
+#include "vmguard/domain/back_end.hpp"
 
 #include <algorithm>
 #include <map>
@@ -19,6 +20,8 @@ constexpr std::size_t pending_requests_max = 16;
 /// A UPS shuts all nodes down at once. Wait this long for the others to report their shutdown, so
 /// that no VM moves to one of them.
 constexpr Duration others_report_within = std::chrono::milliseconds(900);
+/// A guard reports each second.
+constexpr int guard_silence_max = 3;
 
 }  // namespace
 
@@ -31,7 +34,35 @@ void VmReports::take(const std::optional<wire::GuardStatus>& guard_status) {
         failing_.reset();
     }
     if (guard_status) shuts_down_ = guard_status->shuts_down;
+    if (guard_status) had_no_guests_ = guard_status->guests == RunningVms::none;
+    if (guard_status) silent_seconds_ = 0;
+    // The guard of a machine that fails may end a moment before this daemon.
+    if (!guard_status && guard_status_)
+        silent_seconds_ = std::max(silent_seconds_, guard_silence_max - 1);
     guard_status_ = guard_status;
+}
+
+void VmReports::watch_guard(const ClusterState& state) {
+    silent_seconds_ = std::min(silent_seconds_ + 1, guard_silence_max);
+    submit_unwatched(state);
+}
+
+/// The next guard ends the mark. All nodes of Proxmox VE read one definition, which needs no watch.
+void VmReports::submit_unwatched(const ClusterState& state) {
+    if (state.level < 5 || silent_seconds_ < guard_silence_max || had_no_guests_) return;
+    std::erase_if(marking_, [&](const auto& one) { return !is_waiting(one.second); });
+    std::vector<VmDrifted> marks;
+    for (const GuardedVm& vm : state.vms.list) {
+        if (owned_here(state.vms, vm.uuid, vm.epoch, here_) != nullptr &&
+            vm.drift.what == VmDrift::What::none &&
+            domain::back_end_of(vm.settings.definition.text()).defines_on_each_node)
+            marks.push_back({vm.uuid, here_.self, vm.owner->incarnation, vm.epoch,
+                             VmDrift::What::unwatched, ""});
+    }
+    for (const VmDrifted& mark : marks) {
+        if (marking_.size() >= pending_requests_max) return;
+        if (!marking_.contains(mark.uuid)) marking_[mark.uuid] = requests_.ask(mark);
+    }
 }
 
 void VmReports::acknowledge_failures(wire::DesiredState& desired) const {
@@ -50,6 +81,7 @@ void VmReports::submit_pending(const ClusterState& state) {
     });
     proposals_.submit_pending(state, requests_);
     submit_shutdown(state);
+    submit_unwatched(state);
     if (!guard_status_) return;
     submit_releases(state);
     submit_claims(state);

@@ -35,6 +35,9 @@ class VmReports {
     /// Proposes the guests' start order, and how far they have come. Call it after take().
     void submit_progress(const ClusterState& state, Instant now);
 
+    /// Call it once a second. Marks the VMs whose disks can change while no guard looks.
+    void watch_guard(const ClusterState& state);
+
     /// While the machine shuts down, requests a move for each of its VMs.
     void evacuate(const ClusterState& state, const placement::Hosts& hosts, Instant now);
 
@@ -51,6 +54,7 @@ class VmReports {
     bool is_waiting(RequestId request) const;
     void submit_shutdown(const ClusterState& state);
     void submit_claims(const ClusterState& state);
+    void submit_unwatched(const ClusterState& state);
     void submit_releases(const ClusterState& state);
     void submit_failed_moves(const ClusterState& state);
     void submit_handovers(const ClusterState& state);
@@ -64,15 +68,18 @@ class VmReports {
     DefinitionProposals proposals_;
     std::optional<wire::GuardStatus> guard_status_;
     std::map<VmUuid, RequestId> claiming_;
-    std::map<VmUuid, RequestId> releasing_;  ///< the pending requests, as are the next six
+    std::map<VmUuid, RequestId> releasing_;  ///< the pending requests, as are the next seven
     std::map<VmUuid, RequestId> evacuating_;
+    std::map<VmUuid, RequestId> marking_;
     std::map<VmUuid, RequestId> ending_moves_;
     std::map<VmUuid, RequestId> handing_over_;
     std::map<VmUuid, RequestId> progressing_;
     std::map<VmUuid, RequestId> changing_startups_;
     std::map<std::uint64_t, RequestId> finishing_unguards_;  ///< by UnguardedVm::index
     std::optional<Instant> shuts_down_since_;
-    bool shuts_down_ = false;  ///< by the last guard, which ends before this daemon
+    bool shuts_down_ = false;     ///< by the last guard, which ends before this daemon
+    bool had_no_guests_ = false;  ///< by the last guard; none starts without one
+    int silent_seconds_ = 0;      ///< of the guard; a stall of this daemon counts as one
     std::optional<RequestId> announcing_;
     struct Failure {
         std::uint32_t number = 0;

@@ -88,8 +88,9 @@ VmSummary owned_standing(const VmOverview& overview, const GuardedVm& vm) {
     if (error == wire::HostError::no_guard || error == wire::HostError::silent_guard)
         return {"unknown",
                 fmt::format("{0} owns it, and {1}; run `systemctl restart inquest-guardd` there, "
-                            "or `inquest fence off {0}` to start it elsewhere",
-                            owner, room->error),
+                            "or `inquest fence off {0}`{2} to start it elsewhere",
+                            owner, room->error,
+                            vm.drift.what == VmDrift::What::none ? "" : " and `--from-agreed`"),
                 ""};
     if (!room->ready) return {"unknown", fmt::format("{} owns it, and {}", owner, room->error), ""};
     if (room->incarnation != vm.owner->incarnation)

@@ -42,6 +42,9 @@ std::string why_drifted(const ClusterState& state, const GuardedVm& vm) {
     if (vm.drift.what == VmDrift::What::changing)
         return fmt::format("{} was moving its disks ({}): see which ones are whole{}", node,
                            vm.drift.about, remedy);
+    if (vm.drift.what == VmDrift::What::unwatched)
+        return fmt::format("waits for {}: its guard was down, and would have missed a snapshot{}",
+                           node, remedy);
     return fmt::format("waits for {}: only that node reaches its disks ({}){}", node,
                        vm.drift.about, remedy);
 }

@@ -1,5 +1,6 @@
 #include "vmguard/libvirt/connection.hpp"
 
+#include "heartbeat/files/own_file.hpp"
 #include "heartbeat/service/shortage_watch.hpp"
 #include "heartbeat/wire/bytes/binary_text.hpp"
 #include "heartbeat/wire/local/fence_line.hpp"
@@ -133,6 +134,11 @@ void LibvirtWorker::keep_connected() {
     state_->something_to_do.notify_one();
 }
 
+Connection connection_for_long_call(const std::string& uri) {
+    virConnectPtr fresh = service::current_shortage() ? nullptr : virConnectOpen(uri.c_str());
+    return fresh == nullptr ? nullptr : Connection(fresh, virConnectClose);
+}
+
 void run_libvirt_events() {
     virSetErrorFunc(nullptr, say_nothing);
     virInitialize();
@@ -202,6 +208,13 @@ std::string passwords_of(virDomainPtr domain) {
 std::string libvirt_error() {
     const char* const said = virGetLastErrorMessage();
     return cause_in(said == nullptr ? "libvirt gives no reason" : said, vm_failure_why_bytes_max);
+}
+
+std::string qemu_status(const std::string& name) {
+    const std::string text = files::read_private("/run/libvirt/qemu/" + name + ".xml").value_or("");
+    const std::size_t begin = text.find("<domain ");
+    const std::size_t end = text.rfind("</domstatus>");
+    return begin < end && end != text.npos ? text.substr(begin, end - begin) : "";
 }
 
 int qemu_pid(const std::string& name) {

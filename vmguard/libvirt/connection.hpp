@@ -41,6 +41,9 @@ class LibvirtWorker {
     std::shared_ptr<State> state_;
 };
 
+/// libvirtd stops reading a connection that has five open calls. Empty where none can be opened.
+Connection connection_for_long_call(const std::string& uri);
+
 /// The loop that carries events and keepalive messages. Before the first connection; once.
 void run_libvirt_events();
 
@@ -71,5 +74,7 @@ std::string libvirt_error();
 
 /// libvirt's API does not tell it. 0: there is no pid file.
 int qemu_pid(const std::string& name);
+/// The XML of the running domain, as libvirt keeps it for its own restart; empty: there is none.
+std::string qemu_status(const std::string& name);
 
 }  // namespace inquest::vmguard

@@ -19,6 +19,12 @@ bool is_on_shared_storage(const fs::path& path) {
     return fs::exists(path, ignored) && storage::is_shared(path);
 }
 
+std::string subject_of(const std::string& part) { return "the folder of its " + part + " state"; }
+
+std::string digest_text(const std::string& content) { return std::to_string(digest_of(content)); }
+
+}  // namespace
+
 fs::path beside_a_disk(std::string_view xml) {
     for (const domain::Disk& disk : domain::disks_of(xml)) {
         const bool is_volume = disk.source.kind == domain::Source::Kind::volume;
@@ -29,12 +35,6 @@ fs::path beside_a_disk(std::string_view xml) {
     }
     return {};
 }
-
-std::string subject_of(const std::string& part) { return "the folder of its " + part + " state"; }
-
-std::string digest_text(const std::string& content) { return std::to_string(digest_of(content)); }
-
-}  // namespace
 
 fs::path folder_of_copies(const fs::path& state, std::string_view xml) {
     return is_on_shared_storage(state / "shared") ? state / "shared" : beside_a_disk(xml);

@@ -16,6 +16,9 @@
 
 namespace inquest::vmguard {
 
+/// The folder beside the VM's first disk that is a file on shared storage; empty: it has none.
+std::filesystem::path beside_a_disk(std::string_view xml);
+
 /// `state`: the guard's own folder. The copies go to its subfolder `shared`, if that leads to
 /// shared storage, else beside the VM's first disk that is a file on shared storage. Empty: neither
 /// does.

@@ -13,6 +13,7 @@
 #include "vmguard/libvirt/guest.hpp"
 #include "vmguard/libvirt/guests_service.hpp"
 #include "vmguard/libvirt/move.hpp"
+#include "vmguard/libvirt/note_files.hpp"
 #include "vmguard/libvirt/peer.hpp"
 #include "vmguard/libvirt/rbd_images.hpp"
 #include "vmguard/libvirt/start.hpp"
@@ -33,6 +34,8 @@ namespace inquest::vmguard {
 namespace {
 
 constexpr unsigned ended_at_once = 8;
+/// A pause may hold one of libvirtd's 20 threads until the storage answers.
+constexpr unsigned paused_at_once = 12;
 constexpr unsigned inspected_at_once = 4;
 /// A start that has been queued for longer is dropped: its preconditions may have changed.
 constexpr Duration start_worth = std::chrono::seconds(30);
@@ -212,6 +215,7 @@ LibvirtHypervisor::LibvirtHypervisor(boost::asio::io_context& io, const Settings
               }),
       ending_(settings.uri, ended_at_once),
       ticking_(settings.uri, ended_at_once),
+      pausing_(settings.uri, paused_at_once),
       starting_(settings.uri, libvirt_starts_at_once),
       moving_(settings.uri, migrations_max),
       aborting_(settings.uri, 2 * migrations_max),
@@ -320,7 +324,7 @@ void LibvirtHypervisor::look() {
     // The lease may end while no descriptor is free for a new connection.
     if (dispatcher_->is_connected) {
         ending_.keep_connected();
-        ticking_.keep_connected();
+        pausing_.keep_connected();
     }
     seeing_.take([dispatcher = dispatcher_, lister = lister_, proof = proof_](
                      const Connection& connection, const std::string& error) {
@@ -375,8 +379,14 @@ void LibvirtHypervisor::carry_out(const ActionRequest& request) {
         case VmAction::move: migrations_->add(request.uuid); return moving_.take(job);
         case VmAction::abort_move: migrations_->abort(request.uuid); return aborting_.take(job);
         case VmAction::destroy: return ending_.take(job);
-        case VmAction::shut_down:
+        // QEMU stops the guest's processors at once, and then waits for its open requests.
         case VmAction::pause:
+            return pausing_.take(
+                [job, uri = settings_.uri](const Connection& connection, const std::string& error) {
+                    const Connection own = connection_for_long_call(uri);
+                    job(own ? own : connection, error);
+                });
+        case VmAction::shut_down:
         case VmAction::resume:
         case VmAction::mark:
         case VmAction::undefine:
@@ -458,6 +468,10 @@ Hypervisor::StorageJob LibvirtHypervisor::firmware_saver(const std::string& defi
         const auto console = ConsoleStore(state, definition).save(passwords);
         return firmware ? firmware : console;
     };
+}
+
+std::function<NoteResult()> LibvirtHypervisor::note_updater(const NoteUpdate& update) const {
+    return [update, state = settings_.state] { return update_note(state, update); };
 }
 
 Hypervisor::Adoption LibvirtHypervisor::firmware_adopter(const std::string& definition,

@@ -43,6 +43,7 @@ class LibvirtHypervisor : public Hypervisor {
     void stop_unguarded(const std::vector<VmUuid>& guests,
                         const std::function<void()>& done) override;
     void cancel_shutdown() override;
+    std::string peek(const std::string& name) const override { return qemu_status(name); }
     void look() override;
     void carry_out(const ActionRequest& request) override;
     void find(const std::string& name) override;
@@ -56,6 +57,7 @@ class LibvirtHypervisor : public Hypervisor {
                          std::function<void(const Screenshot&)> done) override;
     StorageJob connection_test(const wire::MigrationPeer& peer) const override;
     StorageJob firmware_saver(const std::string& definition) const override;
+    std::function<NoteResult()> note_updater(const NoteUpdate& update) const override;
     Adoption firmware_adopter(const std::string& definition, Guarded guarded) const override;
     DiskSearch disk_search(const std::string& definition) const override;
     domain::ImageFinder image_finder() const override;
@@ -77,6 +79,7 @@ class LibvirtHypervisor : public Hypervisor {
     LibvirtWorker seeing_;
     LibvirtWorker ending_;
     LibvirtWorker ticking_;
+    LibvirtWorker pausing_;
     LibvirtWorker starting_;
     LibvirtWorker moving_;
     LibvirtWorker aborting_;

@@ -4,8 +4,10 @@
 #include "vmguard/libvirt/firmware_state.hpp"
 #include "vmguard/libvirt/found_disks.hpp"
 #include "vmguard/libvirt/missing_media.hpp"
+#include "vmguard/libvirt/note_files.hpp"
 #include "vmguard/libvirt/replaced_definitions.hpp"
 #include "vmguard/libvirt/xml/comparing.hpp"
+#include "vmguard/libvirt/xml/format.hpp"
 #include "vmguard/libvirt/xml/marking.hpp"
 #include "vmguard/libvirt/xml/media.hpp"
 #include "vmguard/libvirt/xml/start_failure.hpp"
@@ -34,7 +36,17 @@ std::optional<Error> back_up_definition(virDomainPtr domain, const ActionRequest
                                     std::time(nullptr));
 }
 
-/// A node may fail before the cluster learns of its snapshot. A write to the image below would then
+tl::expected<ActionRequest, ActionError> with_noted_disks(const ActionRequest& request,
+                                                          const std::filesystem::path& state) {
+    if (!request.note_owner) return request;
+    const files::FileText note = read_note(state, *request.note_owner, request.definition);
+    if (!note) return tl::unexpected(ActionError{.message = note.error()});
+    return follow_note(libvirt_xml(), request, *note, storage::identify).map_error([](Error why) {
+        return ActionError{ActionError::Kind::outdated, std::move(why.message)};
+    });
+}
+
+/// A node may fail before its guard has seen a snapshot. A write to the image below would then
 /// corrupt the overlay.
 ActionResult check_start_disks(const ActionRequest& request) {
     ActionResult result = result_of(request, wrong_disk(request, storage::identify));
@@ -105,13 +117,16 @@ std::optional<Error> rename_inactive(virDomainPtr domain, const std::string& nam
     return Error{libvirt_error()};
 }
 
-ActionResult libvirt_start(const Connection& connection, const ActionRequest& request,
+ActionResult libvirt_start(const Connection& connection, const ActionRequest& asked,
                            const std::filesystem::path& state, PendingStarts& pending_starts) {
     using Kind = ActionError::Kind;
-    const Domain before = domain_of(connection, request.uuid);
+    const Domain before = domain_of(connection, asked.uuid);
     if (!before && !is_no_such_domain())
-        return result_of(request, Error{libvirt_error()}, Kind::unanswered);
-    if (before && virDomainIsActive(before.get()) == 1) return {request.action, request.uuid};
+        return result_of(asked, Error{libvirt_error()}, Kind::unanswered);
+    if (before && virDomainIsActive(before.get()) == 1) return {asked.action, asked.uuid};
+    const auto noted = with_noted_disks(asked, state);
+    if (!noted) return {asked.action, asked.uuid, noted.error()};
+    const ActionRequest& request = *noted;
     if (auto checked = check_evidence(request, state); checked.error) return checked;
     if (auto checked = check_start_disks(request); checked.error) return checked;
     if (auto restored = result_of(request, FirmwareState(state, request.definition).restore());

@@ -157,8 +157,9 @@ Decision by_ownership(const LocalVm& vm, const HostContext& host, const VmContex
     if (is_ours(desired) && vm.in<phase::Migrating>() && !host.has_lost_lease())
         return watch_migration(vm, host);
     Decision decision = by_goal(vm, host, context);
-    if (is_ours(desired) && vm.is_shared()) return while_shared(std::move(decision), vm, context);
-    return decision;
+    if (is_ours(desired) && vm.is_shared())
+        decision = while_shared(std::move(decision), vm, context);
+    return pause_if_cut_off(std::move(decision), vm, host);
 }
 
 /// Outside a migration, a halted guest has yet to begin. Its start may have outlived a guard.

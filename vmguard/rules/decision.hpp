@@ -33,6 +33,9 @@ inline constexpr Duration storage_retry_interval = std::chrono::seconds(10);
 /// them.
 inline constexpr int blocklist_checks = 2;
 
+/// The guard of a node that is in touch with the cluster sees a renewal of its lease sooner.
+inline constexpr Duration renewal_gap_max = std::chrono::seconds(2);
+
 /// The facts about this node that apply to all its VMs.
 struct HostContext {
     const DriverTraits& driver;
@@ -56,6 +59,9 @@ struct HostContext {
     /// The nodes that could take VMs. Empty unless the lease is being renewed, because a guest
     /// needs the rest of an expiring lease to shut down.
     std::span<const wire::MigrationPeer> ready_peers{};
+    Instant renewed_at{};      ///< the last renewal of the lease that this guard has seen
+    Duration unrenewed_for{};  ///< as far as this guard knows; zero while the cluster is disarmed
+    Duration condemn_after{};
 
     bool has_lost_lease() const { return !leased && !may_keep_running; }
 };

@@ -24,6 +24,10 @@ Decision keep_running(const LocalVm& vm, const HostContext& host);
 /// administrator.
 bool awaits_resume(const LocalVm& vm);
 
+// decision_pause.cpp
+/// Pauses a guest that must stand still until the lease is renewed, and keeps it paused.
+Decision pause_if_cut_off(Decision decision, const LocalVm& vm, const HostContext& host);
+
 // decision_stop.cpp
 /// `move_error`: why the VM restarts in place of a migration.
 Decision stop(const LocalVm& vm, const HostContext& host, const std::string& move_error = "");

@@ -65,7 +65,11 @@ class Tracker {
     }
 
     /// The node may have died before it saw the mark that it had proposed for a new disk.
+    /// libvirt's own definition has followed the disks of an unwatched VM, if it named them.
     bool knows_its_drift() const {
+        if (desired_.drift == VmDrift::What::unwatched)
+            return it_.seen && !actual_.defined.empty() &&
+                   driver_.differing_disks(*it_.seen, current()).empty();
         return it_.drifted || (it_.unagreed && !moved_disks(driver_, agreed_, current()).empty());
     }
 

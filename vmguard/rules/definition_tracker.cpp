@@ -18,12 +18,23 @@ using Remark = wire::VmRemark::What;
 constexpr Duration repeated_after = std::chrono::milliseconds(900);
 /// The limit for one step: proposals share a socket with the guard's other reports.
 constexpr std::size_t proposals_max = 8;
+/// A mark or a note takes a few milliseconds.
+constexpr Duration recording_patience = std::chrono::seconds(1);
+/// Listings come each second. inquestd marks a VM as unwatched only after a longer gap.
+constexpr Duration listing_watches_for = std::chrono::milliseconds(1500);
 constexpr const char* being_agreed = "the cluster is agreeing on its new definition";
 
 /// A start changes libvirt's definition itself.
 bool can_be_tracked(const LocalVm& vm) {
     return vm.has_definition() && vm.is_state_fresh() && !vm.is_desired_stale() &&
            !vm.pending.has(VmAction::start);
+}
+
+/// Nothing if the VM has no notes: all nodes of Proxmox VE read one definition.
+std::optional<NoteOwner> note_owner(const LocalVm& vm, const wire::DesiredState& desired) {
+    if (desired.level < 5 || !domain::back_end_of(vm.text.definition).defines_on_each_node)
+        return std::nullopt;
+    return NoteOwner{vm.uuid, vm.desired->disks_chosen_at, desired.node, vm.desired->epoch};
 }
 
 /// The disks and the images below them, without media.
@@ -51,6 +62,8 @@ void DefinitionTracker::step(LocalVm& vm, const Step& step) {
         look_at(vm, step);
         if (is_ours(*vm.desired)) {
             save_firmware(vm, step);
+            peek_if_unlisted(vm, step);
+            keep_note(vm, step);
             if (step.desired.syncs_definitions) propose(vm, step);
         }
         const bool is_patient =
@@ -78,11 +91,34 @@ void DefinitionTracker::saved(const std::optional<Error>& error) {
     save_error_ = error;
 }
 
+bool DefinitionTracker::peeked(const DriverTraits& format, const std::string& live) {
+    if (live.empty() || has_unlisted_change_) return false;
+    has_unlisted_change_ =
+        !moved_disks(format, look_.actual.live, live).empty() || !block_jobs(format, live).empty();
+    return has_unlisted_change_;
+}
+
+/// libvirt may serve another client while it does not answer the guard, or fail after a snapshot.
+void DefinitionTracker::peek_if_unlisted(const LocalVm& vm, const Step& step) {
+    if (step.now < after(vm.listed_at, listing_watches_for)) {
+        has_unlisted_change_ = false;
+    } else if (!look_.actual.live.empty() && step.now >= after(peeked_at_, repeated_after)) {
+        step.tasks.peeks[vm.uuid] = look_.actual.name;
+        peeked_at_ = step.now;
+    }
+}
+
+/// True if `current` may not name the disks that hold the VM's newest data.
+bool DefinitionTracker::may_change_unseen() const {
+    return !look_.jobs.empty() || definition_.disks_unknown || has_unlisted_change_;
+}
+
 const std::string& DefinitionTracker::current(const LocalVm& vm) const {
     return definition_.unagreed ? definition_.current : vm.text.definition;
 }
 
-ActionRequest DefinitionTracker::start(const DriverTraits& format, const LocalVm& vm) const {
+ActionRequest DefinitionTracker::start(const DriverTraits& format, const LocalVm& vm,
+                                       const wire::DesiredState& desired) const {
     // An edit of a disk that was made before a migration is no longer known as one.
     const bool names_other_disks =
         definition_.rests_on == vm.desired->digest &&
@@ -93,7 +129,8 @@ ActionRequest DefinitionTracker::start(const DriverTraits& format, const LocalVm
             .replaces = look_.actual.defined,
             .backs_up_replaced = definition_.rests_on == 0 || names_other_disks,
             .disks = look_.moved.empty() ? vm.desired->disks : std::vector<AgreedDisk>(),
-            .has_seen_last_run = ran_ != Instant()};
+            .has_seen_last_run = ran_ != Instant(),
+            .note_owner = note_owner(vm, desired)};
 }
 
 void DefinitionTracker::look_at(const LocalVm& vm, const Step& step) {
@@ -125,6 +162,7 @@ void DefinitionTracker::look_at(const LocalVm& vm, const Step& step) {
     }
     const bool is_same_owner =
         look_.desired && look_.desired->ownership_index == vm.desired->ownership_index;
+    if (!is_same_owner) last_offered_.clear();
     if (!is_same_owner || before != definition_.current || look.jobs != look_.jobs)
         changed_ = step.now;
     look_ = std::move(look);
@@ -191,9 +229,11 @@ wire::DefinitionProposal DefinitionTracker::proposal(const LocalVm& vm, const St
     wire::DefinitionProposal next{
         .uuid = vm.uuid, .epoch = desired.epoch, .digest = desired.digest};
     // An agreed definition ends the mark, so none is proposed while a block job may pivot.
-    if (!look_.jobs.empty() || definition_.disks_unknown) {
+    if (may_change_unseen()) {
         next.drift = Drift::changing;
-        next.about = look_.jobs.empty() ? "it ended while its disks were changing" : look_.jobs;
+        next.about = !look_.jobs.empty()    ? look_.jobs
+                     : has_unlisted_change_ ? "libvirt has changed them, and does not answer"
+                                            : "it ended while its disks were changing";
         return next;
     }
     if (!look_.moved.empty()) {
@@ -202,7 +242,8 @@ wire::DefinitionProposal DefinitionTracker::proposal(const LocalVm& vm, const St
         const bool is_alone = desired.drift == Drift::unreachable || (is_late && !reached);
         next.drift = is_alone ? Drift::unreachable : Drift::changing;
         next.about = look_.moved;
-        if (!reached || !step.identities.knows(look_.disks, step.now)) return next;
+        if (!reached || !step.identities.knows(look_.disks, step.now) || !note_.is_settled())
+            return next;
     }
     next.disks = with_extra_disks(disks_to_agree(vm, step), vm, step);
     // Beyond the highest limit the VM stays marked; below a higher level it goes on without disks.
@@ -230,7 +271,13 @@ void DefinitionTracker::propose(LocalVm& vm, const Step& step) {
     const bool is_pending = next.drift != agreed || !next.definition.empty();
     const bool is_due =
         next != proposed_ || (is_pending && step.now >= after(proposed_at_, repeated_after));
-    if (is_due && step.tasks.proposals.size() < proposals_max) {
+    // An old listing may predate a change that no guard has seen.
+    const bool keeps_mark =
+        next.drift == Drift::none &&
+        (agreed == Drift::unwatched ? step.now >= after(vm.listed_at, listing_watches_for)
+                                    : agreed != Drift::none && !note_.is_settled());
+    if (is_due && !keeps_mark && step.tasks.proposals.size() < proposals_max) {
+        if (!look_.moved.empty() && !next.definition.empty()) last_offered_ = next.definition;
         step.tasks.proposals.push_back(next);
         proposed_ = next;
         proposed_at_ = step.now;
@@ -242,6 +289,28 @@ void DefinitionTracker::propose(LocalVm& vm, const Step& step) {
         vm.blockers.release = being_agreed;
     if (lacks_mark) vm.blockers.start = being_agreed;
     vm.blockers.disks_unknown = definition_.disks_unknown;
+}
+
+void DefinitionTracker::keep_note(LocalVm& vm, const Step& step) {
+    const std::optional<NoteOwner> owner = note_owner(vm, step.desired);
+    if (!owner) return;
+    if (!look_.actual.live.empty()) run_ownership_ = vm.desired->ownership_index;
+    if (last_offered_ == vm.text.definition) last_offered_.clear();
+    NoteUpdate update{.owner = *owner,
+                      .definitions = {vm.text.definition},
+                      .has_run = run_ownership_ == vm.desired->ownership_index};
+    if (may_change_unseen())
+        update.text = note_text(*owner, {}, current(vm));
+    else if (!look_.moved.empty() || !last_offered_.empty())
+        update.text = note_text(*owner, disks_to_agree(vm, step), current(vm));
+    if (!last_offered_.empty() && last_offered_ != current(vm))
+        update.definitions.push_back(last_offered_);
+    if (!update.text.empty()) update.definitions.push_back(current(vm));
+    if (const NoteUpdate* due = note_.want(std::move(update), step.now))
+        step.tasks.notes.push_back(*due);
+    vm.blockers.has_unknown_writes = !look_.moved.empty() && vm.desired->drift == Drift::none &&
+                                     !note_.is_written() &&
+                                     step.now >= after(changed_, recording_patience);
 }
 
 /// Saves each second while the VM runs, and once more after its end. A live migration carries the

@@ -4,7 +4,8 @@
 //                -> another node finds the same disk: the new definition is agreed, the mark ends
 //                -> none does: the ledger marks the VM as unreachable
 //
-// The mark comes first because it is one short entry, and a definition is many.
+// The mark comes first because it is one short entry, and a definition is many. A node that is
+// cut off can commit neither, so a note beside the disks says the same (disk_note.hpp).
 #pragma once
 
 #include "heartbeat/base/error.hpp"
@@ -12,6 +13,7 @@
 #include "vmguard/rules/extra_storage.hpp"
 #include "vmguard/rules/identities.hpp"
 #include "vmguard/rules/local_vm.hpp"
+#include "vmguard/rules/note_keeper.hpp"
 #include "vmguard/rules/tasks.hpp"
 
 #include <chrono>
@@ -48,9 +50,13 @@ class DefinitionTracker {
     void written(const LocalVm& vm, const std::string& defined);
     /// `error`: why the firmware state is not saved; nothing if it is.
     void saved(const std::optional<Error>& error);
+    /// `live`: as Hypervisor::peek() returns it. True if it shows a change that no listing has.
+    bool peeked(const DriverTraits& format, const std::string& live);
+    void updated_note(NoteResult result) { note_.finish(result); }
 
     /// A start of the VM as it is; its definition is not checked yet.
-    ActionRequest start(const DriverTraits& format, const LocalVm& vm) const;
+    ActionRequest start(const DriverTraits& format, const LocalVm& vm,
+                        const wire::DesiredState& desired) const;
     /// The disks that it is started from or runs on.
     const std::vector<domain::Disk>& disks() const { return look_.disks; }
     const std::vector<domain::Disk>& agreed_disks() const { return look_.agreed_disks; }
@@ -81,6 +87,9 @@ class DefinitionTracker {
                                              const Step& step);
     wire::DefinitionProposal proposal(const LocalVm& vm, const Step& step);
     void propose(LocalVm& vm, const Step& step);
+    void peek_if_unlisted(const LocalVm& vm, const Step& step);
+    bool may_change_unseen() const;
+    void keep_note(LocalVm& vm, const Step& step);
     void save_firmware(const LocalVm& vm, const Step& step);
     void remark(const LocalVm& vm, const Step& step) const;
 
@@ -88,8 +97,13 @@ class DefinitionTracker {
     Definition stored_;
     Look look_;
     ExtraStorage extra_storage_;
-    Instant changed_;  ///< its definition, its block jobs or its owner, last
-    Instant ran_;      ///< here, last
+    bool has_unlisted_change_ = false;
+    Instant peeked_at_;
+    NoteKeeper note_;
+    std::uint64_t run_ownership_ = 0;  ///< under which the VM last had a process here
+    std::string last_offered_;  ///< the definition that the ledger may have agreed on unheard
+    Instant changed_;           ///< its definition, its block jobs or its owner, last
+    Instant ran_;               ///< here, last
     wire::DefinitionProposal proposed_;
     Instant proposed_at_;
     Instant save_begun_;

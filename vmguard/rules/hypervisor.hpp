@@ -15,6 +15,7 @@
 #include "vmguard/domain/evidence.hpp"
 #include "vmguard/domain/identity.hpp"
 #include "vmguard/domain/rbd_image.hpp"
+#include "vmguard/rules/disk_note.hpp"
 
 #include <tl/expected.hpp>
 
@@ -185,7 +186,8 @@ struct ActionRequest {
     wire::MigrationPaths paths{};  ///< for a move; empty: inquestd has named only `to`
     /// For a start: this guard has watched its last run, and so knows its newest disks.
     bool has_seen_last_run = false;
-    domain::DiskTerms terms{};  ///< for a start
+    domain::DiskTerms terms{};              ///< for a start
+    std::optional<NoteOwner> note_owner{};  ///< for a start that must follow the VM's note
 };
 
 struct ActionError {
@@ -193,7 +195,7 @@ struct ActionError {
         failed,
         locked,      ///< another process holds the VM's disk
         unanswered,  ///< no answer or no attempt: the next Listing shows whether it was done
-        outdated,    ///< an overlay that the definition lacks has newer data than its disk
+        outdated,    ///< a disk that the definition lacks may have newer data
         stalled,     ///< the driver has ended a migration whose paused guest waited for its stream
         wrong_disk,  ///< this node has not proved that it has the agreed disks
     };
@@ -336,6 +338,10 @@ class Hypervisor {
     /// device without a path is one whose name is not known. Does not wait for storage.
     virtual std::vector<domain::Disk> host_disks(const VmUuid& /*uuid*/) const { return {}; }
 
+    /// The running VM's definition from the hypervisor's own files, for a time in which it does
+    /// not answer. Empty if there is none. Does not wait for storage.
+    virtual std::string peek(const std::string& /*name*/) const { return ""; }
+
     /// A Listing follows soon. One also comes each second, and when something has happened.
     virtual void look() = 0;
     /// Exactly one ActionResult follows.
@@ -383,6 +389,10 @@ class Hypervisor {
     /// For `inquest vm guard`: a job that asks the storage about all that a start would open.
     using DiskSearch = std::function<std::vector<domain::FoundDisk>()>;
     virtual DiskSearch disk_search(const std::string& definition) const = 0;
+    /// Such a job too. Only a back end that defines a VM on each node keeps notes.
+    virtual std::function<NoteResult()> note_updater(const NoteUpdate& /*update*/) const {
+        return [] { return NoteResult::absent; };
+    }
     /// Tests whether this hypervisor can connect to the peer's, as a migration must.
     /// The job returns the error, if any. No job: the hypervisor needs no test.
     virtual StorageJob connection_test(const wire::MigrationPeer& /*peer*/) const { return {}; }

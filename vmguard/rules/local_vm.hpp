@@ -40,6 +40,8 @@ struct Blockers {
     std::string release;  ///< blocks a move too
     std::string second_writer;
     bool disks_unknown = false;  ///< it is unknown which disks hold its newest data
+    /// It writes new disks, and neither the ledger nor a note beside the agreed ones says so.
+    bool has_unknown_writes = false;
 };
 
 /// The last check of a container's images.
@@ -124,6 +126,8 @@ struct LocalVm {
     StorageErrors storage;
     std::optional<wire::DiskFault> disk_fault;  ///< by the storage probes
     Instant disks_were_sound;                   ///< the last step without one
+    bool has_lost_disks = false;                ///< this node can read none of them
+    std::optional<Instant> paused_at;           ///< by this guard or an earlier one, last
 
     std::optional<VmRecord> record;          ///< on this node's disk
     std::optional<VmRecord> pending_record;  ///< being written

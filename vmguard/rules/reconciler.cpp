@@ -80,6 +80,7 @@ Reconciler::Reconciler(const DriverTraits& format, const VmRecords& before, Dura
         LocalVm& vm = entry(uuid).vm;
         vm.record = record;
         vm.phase = phase_of(record);
+        if (record.what == RecordedState::paused_by_guard) vm.paused_at = Instant();
         entry(uuid).is_start_lost =
             record.what == RecordedState::started && std::ranges::count(writers, uuid) == 0;
         if (record.what != RecordedState::ended) vm.writes.mark_in_flight();
@@ -128,7 +129,10 @@ HostContext Reconciler::host_context(const Clocks& now) const {
         .shutdown_began = shutdown_began_,
         .migrations = static_cast<unsigned>(std::ranges::count_if(
             entries_, [](const auto& one) { return one.second.vm.pending.has(VmAction::move); })),
-        .ready_peers = ready_peers(now.now)};
+        .ready_peers = ready_peers(now.now),
+        .renewed_at = renewed_at_,
+        .unrenewed_for = unrenewed_for(now.now),
+        .condemn_after = desired_ ? desired_->condemn_after : Duration()};
 }
 
 // ---- Inputs -------------------------------------------------------------------------------------
@@ -165,6 +169,7 @@ void Reconciler::receive(const wire::DesiredState& desired, const Clocks& now) {
 
 void Reconciler::receive(const wire::LeaseUpdate& lease, const Clocks& now) {
     lease_ = lease;
+    note_renewal(lease_);
     next_ = now.now;
 }
 
@@ -398,7 +403,7 @@ bool Reconciler::submit(Entry& entry, VmAction action, const Clocks& now, Tasks&
     if (vm.pending.has(action) || now.now < after(entry.refused, ask_again)) return false;
     ActionRequest request{.action = action, .uuid = vm.uuid};
     if (action == VmAction::start) {
-        request = entry.tracker.start(*driver_, vm);
+        request = entry.tracker.start(*driver_, vm, *desired_);
         request.restores = vm.in<phase::Saved>() != nullptr;
         request.terms = vm.terms;
         // This guard has followed the disks that the ledger may still lack.
@@ -420,6 +425,7 @@ bool Reconciler::submit(Entry& entry, VmAction action, const Clocks& now, Tasks&
         request.epoch = vm.desired->epoch;
     }
     note_health_action(entry, action, now);
+    if (action == VmAction::pause) vm.paused_at = now.now;
     if (action == VmAction::resume) vm.storage.resumed = now.now;
     vm.pending.begin(action, now.now);
     tasks.requests.push_back(std::move(request));

@@ -67,6 +67,8 @@ class Reconciler {
                    const Clocks& now);
     /// `error`: why its firmware state is not saved; nothing if it is.
     void saved(const VmUuid& uuid, const std::optional<Error>& error, const Clocks& now);
+    void peeked(const VmUuid& uuid, const std::string& live, const Clocks& now);
+    void updated_note(const VmUuid& uuid, NoteResult result, const Clocks& now);
     void checked_health(const VmUuid& uuid, const HealthResult& result, const Clocks& now);
     /// `path`: of its file; empty: there is none.
     void took_screenshot(const VmUuid& uuid, const std::string& path, const Clocks& now);
@@ -204,6 +206,7 @@ class Reconciler {
     bool is_lease_renewed(Instant now) const;
     bool has_shutdown_work(const HostContext& host) const;
     void note_renewal(const wire::LeaseUpdate& lease);
+    Duration unrenewed_for(Instant now) const;
     std::span<const wire::MigrationPeer> ready_peers(Instant now) const;
     void expire_enrollments(Instant now);
     // reconciler_disks.cpp
@@ -228,6 +231,8 @@ class Reconciler {
     bool admits_vms_ =
         false;  ///< the newest DesiredState does, and its lease has not been seen to end
     wire::LeaseUpdate last_renewal_;
+    std::optional<Instant> first_lease_at_;
+    Instant renewed_at_;  ///< when the end of the lease last moved on
     std::optional<Instant> shutdown_began_;
     std::map<std::string, Instant> enrolling_;  ///< running VMs that no DesiredState lists yet
     Instant votes_until_;

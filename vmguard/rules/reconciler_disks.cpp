@@ -35,6 +35,15 @@ void Reconciler::saved(const VmUuid& uuid, const std::optional<Error>& error, co
     next_ = now.now;
 }
 
+void Reconciler::peeked(const VmUuid& uuid, const std::string& live, const Clocks& now) {
+    if (entry(uuid).tracker.peeked(*driver_, live)) next_ = now.now;
+}
+
+void Reconciler::updated_note(const VmUuid& uuid, NoteResult result, const Clocks& now) {
+    entry(uuid).tracker.updated_note(result);
+    next_ = now.now;
+}
+
 void Reconciler::checked_writes(const VmUuid& uuid,
                                 const std::optional<domain::PendingWrite>& pending,
                                 const Clocks& now) {

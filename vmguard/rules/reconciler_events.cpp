@@ -368,7 +368,7 @@ void Reconciler::finish_start(Entry& entry, const ActionResult& result, const Cl
         // A start that waits cuts the pause short.
         if (vm.actual && vm.actual->is_start_waiting) entry.refused = now.now;
         const Duration wait = examinations_.lock_wait(vm.uuid);
-        const std::string lead(wire::disk_is_in_use);
+        const std::string lead(is_locked ? wire::disk_is_in_use : "");
         const std::string why =
             is_locked && wait != wire::LockWait::none
                 ? lock_reason(wait, now.now - vm.owned_since)

@@ -293,6 +293,16 @@ void Reconciler::plan_stops(const HostContext& host, Tasks& tasks) {
 void Reconciler::note_renewal(const wire::LeaseUpdate& lease) {
     const Duration expected = wire::remaining(last_renewal_, lease.read);
     if (std::chrono::abs(lease.left - expected) > lease_end_jitter) last_renewal_ = lease;
+    // The first lease that a guard hears of may be an old one.
+    if (!first_lease_at_)
+        first_lease_at_ = lease.read.now;
+    else if (lease.left - expected > lease_end_jitter)
+        renewed_at_ = lease.read.now;
+}
+
+Duration Reconciler::unrenewed_for(Instant now) const {
+    if (!first_lease_at_ || !lease_.is_enforced) return {};
+    return now - std::max(renewed_at_, *first_lease_at_);
 }
 
 bool Reconciler::is_lease_renewed(Instant now) const {

@@ -123,6 +123,20 @@ void StorageProbes::step(const std::vector<const LocalVm*>& vms, Duration timeou
     for (const LocalVm* vm : vms) count_writes(*vm, now, tasks);
 }
 
+void StorageProbes::read_running(const std::vector<const LocalVm*>& vms, Instant now,
+                                 Tasks& tasks) {
+    if (now < next_running_round_) return;
+    next_running_round_ = after(now, cut_off_probe_interval);
+    for (const LocalVm* vm : vms) {
+        if (!vm->is_active() || vm->actual->run_state != ListedVm::RunState::running ||
+            !vms_.contains(vm->uuid))
+            continue;
+        for (const domain::ProbedDisk& place : vms_.at(vm->uuid).disks) {
+            if (find(place) != nullptr && find(place)->open.empty()) begin_read(place, now, tasks);
+        }
+    }
+}
+
 void StorageProbes::search(const std::vector<const LocalVm*>& vms, Instant now, Tasks& tasks) {
     for (const LocalVm* vm : vms) {
         Vm& known = vms_[vm->uuid];
@@ -256,6 +270,7 @@ std::vector<VmUuid> StorageProbes::take(const domain::DiskProbe& probe,
     const bool goes_on = disk.bad_since && asked - disk.answered < good_read_lifetime;
     disk.bad_since = !is_bad ? std::nullopt : goes_on ? disk.bad_since : asked;
     disk.last = result;
+    disk.was_good = disk.was_good || result.outcome == ReadOutcome::good;
     disk.began = read.mapped();
     disk.answered = now;
     if (had_stopped && result.outcome == ReadOutcome::good) disk.returned = now;
@@ -363,6 +378,23 @@ std::optional<wire::DiskFault> StorageProbes::fault_of(const LocalVm& vm, Durati
     };
     if (!std::ranges::all_of(known->second.disks, answers)) worst->state = Fault::doubtful;
     return worst;
+}
+
+/// A cut may also hide a disk, or deny access to it.
+bool StorageProbes::has_lost_disks(const LocalVm& vm, Instant now) const {
+    if (!vms_.contains(vm.uuid)) return false;
+    bool has_lost_one = false;
+    for (const domain::ProbedDisk& place : vms_.at(vm.uuid).disks) {
+        const Disk* disk = find(place);
+        if (disk == nullptr) continue;
+        const bool is_good = disk->last.outcome == ReadOutcome::good;
+        const bool is_lost = disk->is_in_doubt(now) || (disk->was_good && !is_good);
+        if (is_lost ? is_refuted(vm, place.storage, good_read_lifetime, now)
+                    : is_good || disk->last.is_exempt)
+            return false;
+        has_lost_one = has_lost_one || is_lost;
+    }
+    return has_lost_one;
 }
 
 bool StorageProbes::has_rbd_image(const VmUuid& vm) const {

@@ -25,12 +25,16 @@ struct Tasks;
 
 /// The time between two rounds. A read that takes longer is late.
 inline constexpr Duration storage_probe_interval = std::chrono::seconds(2);
+/// The same for the disks of running guests, while the node gets no renewal of its lease.
+inline constexpr Duration cut_off_probe_interval = std::chrono::milliseconds(500);
 
 class StorageProbes {
  public:
     /// `vms`: all that have a desired state. Sets Tasks::disk_searches, disk_reads and
     /// write_counts.
     void step(const std::vector<const LocalVm*>& vms, Duration timeout, Instant now, Tasks& tasks);
+    /// Reads the disks of this node's running guests, at cut_off_probe_interval.
+    void read_running(const std::vector<const LocalVm*>& vms, Instant now, Tasks& tasks);
     /// The written disks of a VM of Tasks::disk_searches.
     void located(const VmUuid& vm, std::vector<domain::ProbedDisk> disks);
     /// Returns the VMs on the storage, if this read has ended its silence.
@@ -40,6 +44,8 @@ class StorageProbes {
 
     /// The worst fault among the VM's disks, whoever owns it.
     std::optional<wire::DiskFault> fault_of(const LocalVm& vm, Duration timeout, Instant now) const;
+    /// True if a disk of the VM has stopped answering, no other answers, and no guest writes.
+    bool has_lost_disks(const LocalVm& vm, Instant now) const;
     bool has_rbd_image(const VmUuid& vm) const;
     /// The names of the storages of its disks, for a person.
     std::string storage_of(const VmUuid& vm) const;
@@ -64,6 +70,7 @@ class StorageProbes {
         Instant began{};  ///< the read that gave `last`
         Instant answered{};
         Instant returned{};  ///< the last good answer after it had stopped answering
+        bool was_good = false;
 
         /// The age of the oldest open read; zero without one.
         Duration silence(Instant now) const;
@@ -112,6 +119,7 @@ class StorageProbes {
     bool has_new_disks_ = false;
     std::optional<Instant> stepped_;
     Instant next_round_;
+    Instant next_running_round_;
 };
 
 }  // namespace inquest::vmguard

@@ -46,6 +46,9 @@ struct Tasks {
     unsigned source_generation = 0;  ///< `sources` must not wait behind those of an earlier one
     /// The definition of VMs whose firmware state is to be saved; answered by `saved`.
     std::map<VmUuid, std::string> saves;
+    /// The names of running VMs that the hypervisor has not listed lately; answered by `peeked`.
+    std::map<VmUuid, std::string> peeks;
+    std::vector<NoteUpdate> notes;  ///< answered by `updated_note`
     /// The definition of VMs that Ceph may have shut out; answered by `checked_images`.
     std::map<VmUuid, std::string> image_checks;
     /// The disks of VMs whose process has ended; answered by `checked_writes`.

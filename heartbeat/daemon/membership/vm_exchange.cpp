@@ -79,6 +79,7 @@ void VmExchange::propose(const wire::DefinitionProposal& proposal) {
 void VmExchange::report_missing_guard() {
     const Instant now = read_clocks().now;
     backlog_.note_awake(now);
+    reports_.watch_guard(port_.state());
     if (now - guard_heard_at_ < std::chrono::seconds(3)) return;
     if (!owns_any(port_.state(), port_.identity().self)) return;
     const bool is_absent =

@@ -87,8 +87,68 @@ def define_on(lab: Lab, node: str, image: str, kind: str) -> None:
 
 
 @needs(**CLUSTER)
+def test_a_snapshot_of_a_node_that_is_cut_off_is_followed(lab: Lab) -> None:
+    guard_on_file(lab)
+    lab.cut("n1", "lan-*")
+    snapshot(lab, "vm1", "/srv/vm1.by.hand")
+    await_boot(lab, "vm1", 2)
+    expect(disks_of(lab, "vm1") == {"vda": "/srv/vm1.by.hand"}, "it goes on in the overlay")
+    expect_nothing_lost(lab, "vm1")
+    notes = ticker.shared_folder(lab.name) / ".inquest"
+    eventually(lambda: not list(notes.glob("*.xml")), "the agreement ends the note")
+
+
+@needs(**CLUSTER)
+def test_a_block_job_of_a_node_that_is_cut_off_waits_for_a_person(lab: Lab) -> None:
+    guard_on_file(lab)
+    lab.cut("n1", "lan-*")
+    copy_disk(lab, "vm1", "/srv/vm1.new")
+    await_waiting(lab)
+    (note,) = (ticker.shared_folder(lab.name) / ".inquest").glob("*.xml")
+    must(lab, "n3", "define", f"/srv/.inquest/{note.name}")
+    lab.must("n2", "inquest", "vm", "start", "vm1", "--from-agreed")
+    await_boot(lab, "vm1", 2)
+    expect_nothing_lost(lab, "vm1")
+
+
+@needs(**CLUSTER)
+def test_a_pivot_while_the_guard_is_down_waits_for_the_node(lab: Lab) -> None:
+    start_guarded(lab, "n1", "vm1")
+    hypervisor.send(lab.record(), "n1", "inquest-guardd", signal.SIGSTOP)
+    await_findings(lab, "n2", "vm1", "changing")
+    hypervisor.send(lab.record(), "n1", "inquest-guardd", signal.SIGCONT)
+    await_findings(lab, "n2", "vm1")
+    hypervisor.send(lab.record(), "n1", "inquest-guardd", signal.SIGKILL)
+    await_findings(lab, "n2", "vm1", "changing")
+    copy_disk(lab, "vm1", "/srv/vm1.new", "--pivot")
+    expect(ticks(lab, "vm1"), "it writes to the copy")
+    lab.kill("n1")
+    await_waiting(lab)
+    lab.start("n1")
+    await_boot(lab, "vm1", 2)
+    expect(disks_of(lab, "vm1") == {"vda": "/srv/vm1.new"}, "its node knows of the pivot")
+    await_findings(lab, "n2", "vm1")
+    expect_nothing_lost(lab, "vm1")
+
+
+@needs(**CLUSTER)
+def test_a_silent_libvirt_marks_only_the_vm_that_it_has_changed(lab: Lab) -> None:
+    start_guarded(lab, "n1", "vm1")
+    start_guarded(lab, "n1", "vm2")
+    hypervisor.send(lab.record(), "n1", "inquest-guardd", signal.SIGSTOP)
+    snapshot(lab, "vm1", "/srv/vm1.by.hand")
+    hypervisor.send(lab.record(), "n1", "libvirtd", signal.SIGSTOP)
+    hypervisor.send(lab.record(), "n1", "inquest-guardd", signal.SIGCONT)
+    await_findings(lab, "n2", "vm1", "changing")
+    lab.kill("n1")
+    await_waiting(lab)
+    await_boot(lab, "vm2", 2)
+
+
+@needs(**CLUSTER)
 def test_a_snapshot_that_the_cluster_missed_holds_the_start(lab: Lab) -> None:
     guard_on_file(lab)
+    lab.cut("n1", "lan-*")
     hypervisor.send(lab.record(), "n1", "inquest-guardd", signal.SIGSTOP)
     must(lab, "n1", "snapshot-create-as", "vm1", "nightly", "--disk-only")
     expect(ticks(lab, "vm1"), "it writes to the overlay")

@@ -409,6 +409,9 @@ void Circumstances::follow_lease(const World& world, std::size_t host) {
     if (is_condemned || (machine.runs() && !would_grant(machine, machine)))
         known.lease_certain_until = {};
     if (now >= known.lease_certain_until) known.lease_lapsed = now;
+    const Duration left = machine.runs() ? machine.lease_remaining(now) : Duration();
+    if (left > Duration::zero() && now + left > std::exchange(known.lease_ends, now + left) + 50ms)
+        known.lease_renewed = now;
 
     const bool has_heard = known.in_quorum && !is_condemned &&
                            now - std::max(*known.in_quorum, disarmed_at_) >= disarming_takes;

@@ -44,6 +44,8 @@ class Circumstances : public Watcher {
     bool reaches_grantors(const World& world, std::size_t host) const;
     /// The last moment at which its lease may rightly have been over.
     Moment lease_lapsed(std::size_t host) const { return at(host).lease_lapsed; }
+    /// When the end of its lease last moved on.
+    Moment lease_renewed(std::size_t host) const { return at(host).lease_renewed; }
     /// Has it had the time to stop enforcing its lease, in a cluster that is still disarmed?
     bool is_disarmed(std::size_t host) const { return at(host).is_disarmed; }
     /// Has its daemon said goodbye, and no other one started?
@@ -92,6 +94,8 @@ class Circumstances : public Watcher {
         std::optional<Moment> granted_since;
         Moment lease_certain_until{};
         Moment lease_lapsed{};
+        Moment lease_renewed{};
+        Moment lease_ends{};
         Moment daemon_started{};
         Moment last_powered{};
         bool has_answered_off = false;

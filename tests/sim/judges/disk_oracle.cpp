@@ -14,6 +14,10 @@ using namespace std::chrono_literals;
 
 /// The guard looks each second, and its report takes a few commits.
 constexpr Duration commit_time = 3s;
+/// Its note takes no commit. A hypervisor that hangs delays the look as much as one.
+constexpr Duration note_time = 1500ms;
+/// A daemon waits for its guard's next report, and commits the mark.
+constexpr Duration marking_time = 4s;
 /// A sound cluster commits and applies an entry sooner.
 constexpr Duration behind_max = 500ms;
 
@@ -22,14 +26,16 @@ bool has(const std::vector<Item>& all, const Item& item) {
     return std::find(all.begin(), all.end(), item) != all.end();
 }
 
-/// Do the node's hypervisor, guard and daemon work, and does it reach the coordinator?
+bool is_watched(const World& world, const Host& host) {
+    return host.is_up(world.now()) && host.guard()->knows_its_vms();
+}
+
+/// Does the node's daemon work, and does it reach the coordinator?
 bool can_report(const World& world, std::size_t place, std::size_t coordinator) {
     const Host& host = world.host(place);
     for (const Host* each : {&host, &world.host(coordinator)}) {
         if (!each->is_member() || !each->awake(world.now()) || each->lags()) return false;
     }
-    if (host.guard()->hypervisor().hangs(world.now()) || !host.guard_line()->presence())
-        return false;
     const AgreedMember* member =
         world.host(coordinator).scribe().agreement().state().member(host.self());
     if (member == nullptr || member->condemnation) return false;
@@ -39,6 +45,20 @@ bool can_report(const World& world, std::size_t place, std::size_t coordinator) 
         return world.network().is_well(place, coordinator, path) &&
                world.network().is_well(coordinator, place, path);
     });
+}
+
+bool is_in_step(const World& world, std::size_t place, std::size_t coordinator) {
+    return world.host(place).scribe().agreement().state().index ==
+           world.host(coordinator).scribe().ledger().log().last().value;
+}
+
+/// Can its guard write beside the disks that the cluster would start the VM from?
+bool can_leave_note(const World& world, const Host& host, const VmUuid& vm) {
+    if (!host.runs() || !is_watched(world, host)) return false;
+    const ClusterState& state = host.scribe().agreement().state();
+    if (state.level < 5 || state.vms.vm(vm) == nullptr) return false;
+    const std::string folder = note_folder(images_of(state.vms.vm(vm)->settings.definition.text()));
+    return !folder.empty() && host.guard()->hypervisor().has_disks({folder}, world.now());
 }
 
 }  // namespace
@@ -109,9 +129,10 @@ void DiskOracle::note_change(const World& world, History& history,
                              const Hypervisor::Domain& domain) {
     const bool was_copying = std::exchange(history.is_copying, !domain.mirror.empty());
     const bool has_switched = history.newest != domain.images;
-    if (!was_copying && (history.is_copying || has_switched)) {
-        if (!history.window) history.window = Window{world.now(), world.now()};
-        history.window->well_since = world.now();
+    if (!was_copying && (history.is_copying || has_switched) &&
+        !known_unwatched_.contains(history.host)) {
+        if (!history.window) history.window = Window{.in_step = world.now()};
+        history.window->reports_since = history.window->notes_since = world.now();
     }
     if (has_switched && history.window) history.window->older.push_back(history.newest);
     history.newest = domain.images;
@@ -123,16 +144,36 @@ void DiskOracle::watch_windows(const World& world) {
         Window& window = *history.window;
         const Host& host = world.host(history.host);
         const auto leads = world.coordinator();
-        const bool reports = leads && can_report(world, history.host, *leads);
-        if (reports && host.scribe().agreement().state().index ==
-                           world.host(*leads).scribe().ledger().log().last().value)
-            window.in_step = world.now();
+        const bool reports = leads && can_report(world, history.host, *leads) &&
+                             is_watched(world, host) && host.guard_line()->presence();
+        if (reports && is_in_step(world, history.host, *leads)) window.in_step = world.now();
         const bool is_well = reports && world.now() - window.in_step < behind_max;
         window.disturbed = window.disturbed || !is_well;
         // A node that comes back without the guest has nothing to report.
-        if (!is_well || (window.disturbed && !host.executes(vm, world.now())))
-            window.well_since = world.now();
-        if (world.now() - window.well_since >= commit_time) history.window.reset();
+        const bool is_over = window.disturbed && !host.executes(vm, world.now());
+        if (!is_well || is_over) window.reports_since = world.now();
+        if (is_over || !can_leave_note(world, host, vm)) window.notes_since = world.now();
+        const bool hangs = host.guard()->hypervisor().hangs(world.now());
+        if (world.now() - window.reports_since >= commit_time ||
+            world.now() - window.notes_since >= (hangs ? commit_time : note_time) ||
+            (!is_over && known_unwatched_.contains(history.host)))
+            history.window.reset();
+    }
+}
+
+void DiskOracle::watch_guards(const World& world) {
+    const auto leads = world.coordinator();
+    for (std::size_t place = 0; place < world.size(); ++place) {
+        const Host& host = world.host(place);
+        if (host.guard() == nullptr) continue;
+        if (host.guard()->runs() || !host.is_up(world.now())) known_unwatched_.erase(place);
+        const bool can_mark = !host.guard()->runs() && leads && can_report(world, place, *leads) &&
+                              host.scribe().agreement().state().level >= 5;
+        if (!can_mark)
+            unwatched_since_.erase(place);
+        else if (world.now() - unwatched_since_.try_emplace(place, world.now()).first->second >=
+                 marking_time)
+            known_unwatched_.insert(place);
     }
 }
 

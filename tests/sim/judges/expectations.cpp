@@ -168,7 +168,7 @@ void Expectations::look_at_vms(const World& world) {
         const Nodes where = world.executing(vm_uuid(vm));
         const bool has_run = std::any_of(done_.begin(), done_.end(),
                                          [&](const Done& done) { return done.vm == vm; });
-        if (where.empty() && has_run) note_vm(world, vm, std::string(vm_words[1]));
+        if (where.empty() && has_run) note_vm(world, vm, vm_state(world, vm));
         if (!where.empty()) note_vm(world, vm, std::string(vm_words[0]));
         for (const std::size_t place : where)
             note_vm(world, vm, fmt::format("{}@{}", vm_words[0], host_name(world, place)));

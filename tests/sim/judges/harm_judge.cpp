@@ -73,6 +73,8 @@ void HarmJudge::sampled(const World& world) {
             known.had_vm = world.now();
         if (truth_.lease_lapsed(host) == world.now() && !truth_.is_disarmed(host))
             known.lease_enforced = world.now();
+        if (world.now() - truth_.lease_renewed(host) >= ordering_takes)
+            unrenewed_[host] = world.now();
         watch_arrivals(world, host);
         watch_shutdown(world, host);
         if (!machine.runs()) continue;
@@ -205,6 +207,19 @@ bool HarmJudge::condemnation_explains(const World& world, std::size_t host,
     return harm.ordered - well_since < order_lasts + settling_takes;
 }
 
+/// The host gets no lease, and the guest has no disks or writes some that the ledger does not know.
+bool HarmJudge::may_be_about_to_lose(const World& world, std::size_t host, const Harm& harm) const {
+    const Moment unrenewed = unrenewed_.contains(host) ? unrenewed_.at(host) : Moment{};
+    if (unrenewed < harm.ordered - ordering_takes) return false;
+    const Hypervisor& hypervisor = hypervisor_at(world, host);
+    const Hypervisor::Domain* domain = hypervisor.active_domain(harm.vm);
+    const GuardedVm* known = world.host(host).scribe().agreement().state().vms.vm(harm.vm);
+    return domain != nullptr &&
+           (hypervisor.storage_outage().end >= harm.ordered - ordering_takes ||
+            !hypervisor.has_disks(domain->images, world.now()) ||
+            (known != nullptr && images_of(known->settings.definition.text()) != domain->images));
+}
+
 HarmReason HarmJudge::reason_for(const World& world, std::size_t host, const Harm& harm) {
     const Host& machine = world.host(host);
     const auto was_true = [&](Moment last) {
@@ -234,6 +249,8 @@ HarmReason HarmJudge::reason_for(const World& world, std::size_t host, const Har
         return condemnation_explains(world, host, harm) ? harm_under(*member->condemnation)
                                                         : HarmReason::no_reason;
     if (was_true(hosts_[host].lease_enforced)) return HarmReason::lease_ended;
+    if (harm.action == vmguard::VmAction::pause && may_be_about_to_lose(world, host, harm))
+        return HarmReason::lost_storage;
     if (guests_[{host, harm.vm}].is_blocklisted) return HarmReason::lost_storage;
     // A guest that has migrated in is in the right place, whichever node the planner prefers.
     const GuardedVm& vm = *state.vms.vm(harm.vm);

@@ -69,6 +69,7 @@ class HarmJudge : public Watcher {
     bool goes_down_with_cluster(const World& world, std::size_t host, const Harm& harm) const;
     bool had_refuge(std::size_t host, const Harm& harm);
     bool condemnation_explains(const World& world, std::size_t host, const Harm& harm) const;
+    bool may_be_about_to_lose(const World& world, std::size_t host, const Harm& harm) const;
     HarmReason reason_for(const World& world, std::size_t host, const Harm& harm);
     Order judge_order(const World& world, std::size_t by,
                       const agreement::FenceRequest& order) const;
@@ -82,6 +83,7 @@ class HarmJudge : public Watcher {
     Findings& findings_;
     std::optional<std::size_t> coordinator_;  ///< at the last sample
     std::map<std::size_t, OfHost> hosts_;
+    std::map<std::size_t, Moment> unrenewed_;  ///< when a host last lacked a renewal of its lease
     std::map<std::pair<std::size_t, VmUuid>, OfGuest> guests_;
     std::map<agreement::FenceRequestId, Order> orders_;
 };

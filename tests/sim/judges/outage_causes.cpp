@@ -40,6 +40,19 @@ bool has_trusted_watchdog(const AgreedMember& member) {
 
 Images agreed_images(const GuardedVm& vm) { return images_of(vm.settings.definition.text()); }
 
+/// A node that was cut off has moved the VM's disks to another storage, or was moving them.
+bool has_doubtful_note(const World& world, const GuardedVm& vm) {
+    const Images agreed = agreed_images(vm);
+    const std::string file =
+        note_folder(agreed) + vmguard::note_name({vm.uuid, vm.disks_chosen_at});
+    const auto note = world.disk_notes().find(file);
+    if (note == world.disk_notes().end() || note->second.empty()) return false;
+    // Its first line then names only the node and the epoch.
+    const std::string head = note->second.substr(0, note->second.find('\n'));
+    return std::ranges::count(head, ' ') == 3 ||
+           storage_of(images_of(note->second).front()) != storage_of(agreed.front());
+}
+
 }  // namespace
 
 // ---- Causes -------------------------------------------------------------------------------------
@@ -48,6 +61,10 @@ std::optional<Downtime> OutageCauses::cause(const GuardedVm& vm) const {
     if (!truth_.has_quorum()) return Downtime::no_quorum;
     // Only a person can tell which disks are whole after an interrupted block job.
     if (vm.drift.what == VmDrift::What::changing) return Downtime::persons_turn;
+    if (vm.drift.what == VmDrift::What::unwatched &&
+        truth_.last_ready(world_.place(vm.drift.member).value_or(0)) != world_.now())
+        return Downtime::persons_turn;
+    if (has_doubtful_note(world_, vm)) return Downtime::persons_turn;
     if (guests_.of(vm.uuid).has_crashed_too_often ||
         (guests_.of(vm.uuid).service.lack == Lack::execution &&
          is_locked_by_person(world_, vm.uuid)))

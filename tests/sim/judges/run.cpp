@@ -13,6 +13,7 @@
 #include "tests/sim/judges/owner_oracle.hpp"
 #include "tests/sim/judges/remedy_judge.hpp"
 #include "tests/sim/judges/runs_judge.hpp"
+#include "tests/sim/judges/standstill_judge.hpp"
 #include "tests/sim/judges/truth_judge.hpp"
 #include "tests/sim/judges/vm_oracle.hpp"
 #include "tests/sim/judges/vm_state.hpp"
@@ -96,9 +97,10 @@ Outcome run(const Scenario& scenario, Authentication authentication,
     RunsJudge runs(circumstances, history, departures, order, findings);
     HarmJudge harm(circumstances, history, departures, steady, health, findings);
     TruthJudge truth(circumstances, steady, findings);
-    watchers.insert(watchers.end(),
-                    {&circumstances, &steady, &history, &departures, &way_down, &way_back,
-                     &remedies, &health, &order, &moves, &wishes, &runs, &harm, &truth});
+    StandstillJudge standstill(circumstances, findings);
+    watchers.insert(watchers.end(), {&circumstances, &steady, &history, &departures, &way_down,
+                                     &way_back, &remedies, &health, &order, &moves, &wishes, &runs,
+                                     &harm, &truth, &standstill});
     watchers.insert(watchers.end(), more.begin(), more.end());
 
     World world(setup_of(scenario, authentication), std::move(watchers));

@@ -27,7 +27,7 @@ inline constexpr std::array<std::string_view, 2> words_of_records{"would-have-fa
                                                                   "calls-for-condemnation"};
 
 /// What a guarded VM does, wherever it is; `running@n2` names the node.
-inline constexpr std::array<std::string_view, 2> vm_words{"running", "stopped"};
+inline constexpr std::array<std::string_view, 3> vm_words{"running", "stopped", "paused"};
 
 /// `vm1` and the like, each once.
 void read_vms(Words words, NameReader& names, Event& event);

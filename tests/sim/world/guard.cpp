@@ -86,6 +86,7 @@ void Guard::daemon_ends() {
 }
 
 void Guard::hear(const wire::DesiredState& duty, Moment now) {
+    has_heard_ = true;
     if (vmguard::admits_vms(duty)) idle_ = false;
     if (PveNode* node = hypervisor_.pve()) node->hear(duty);
     reconciler_.value().receive(duty, clocks(now));
@@ -134,6 +135,8 @@ void Guard::turn(Moment now, const Hypervisor::Peers& peers) {
         if (PveNode* node = hypervisor_.pve()) node->guard_starts(now);
         looks_at_ = now;
         open_reads_.clear();
+        open_notes_.clear();
+        has_heard_ = false;
     }
     act(now);
     const bool ends = reconciler_->is_shutdown_done(clocks(now));
@@ -170,6 +173,7 @@ void Guard::act(Moment now) {
     image_questions_.begin(tasks, now);
     if (hypervisor_.ceph().exists) image_questions_.examine(*reconciler_, now);
     store(tasks, here);
+    update_notes(tasks, now);
     check_writes(tasks, here);
     check_guests(tasks, now);
     if (tasks.needs_listing) list_vms();
@@ -203,6 +207,22 @@ void Guard::probe_storages(const vmguard::Tasks& tasks, Moment now) {
         if (now < earliest_end) return false;
         const auto result = hypervisor_.read(probe.disk.name, now);
         if (result) reconciler_->read_disk(probe, *result, clocks(now));
+        return result.has_value();
+    });
+}
+
+/// An update that the storage has held ends with the next step.
+void Guard::update_notes(vmguard::Tasks& tasks, Moment now) {
+    for (const auto& [uuid, name] : tasks.peeks) {
+        const Hypervisor::Domain* domain = hypervisor_.active_domain(uuid);
+        if (domain != nullptr && hypervisor_.pve() == nullptr)
+            reconciler_->peeked(uuid, domain->seen.live, clocks(now));
+    }
+    std::ranges::move(tasks.notes, std::back_inserter(open_notes_));
+    std::erase_if(open_notes_, [&](const vmguard::NoteUpdate& update) {
+        const auto result = hypervisor_.pve() == nullptr ? hypervisor_.update_note(update, now)
+                                                         : vmguard::NoteResult::absent;
+        if (result) reconciler_->updated_note(update.owner.uuid, *result, clocks(now));
         return result.has_value();
     });
 }

@@ -36,6 +36,8 @@ class Guard {
     void shut_down(Moment now, const vmguard::MachineStop& stop);
     bool has_ended() const { return acts_at_ == end_of_time; }
     bool runs() const { return reconciler_.has_value(); }
+    /// It runs, and inquestd has told it which VMs there are.
+    bool knows_its_vms() const { return runs() && has_heard_; }
     /// Its mark says that no guest runs, and that none starts.
     bool is_idle() const { return idle_; }
 
@@ -62,6 +64,7 @@ class Guard {
     void store(vmguard::Tasks& tasks, const Clocks& here);
     void check_writes(const vmguard::Tasks& tasks, const Clocks& here);
     void probe_storages(const vmguard::Tasks& tasks, Moment now);
+    void update_notes(vmguard::Tasks& tasks, Moment now);
     void check_guests(const vmguard::Tasks& tasks, Moment now);
     void report(Moment now);
 
@@ -69,11 +72,13 @@ class Guard {
     Hypervisor hypervisor_;
     std::optional<vmguard::Reconciler> reconciler_;  ///< none while the process does not run
     bool idle_ = true;
+    bool has_heard_ = false;
     bool shuts_down_ = false;
     vmguard::VmRecords notes_;
     std::set<VmUuid> writers_;  ///< the VMs that have a record of open disks
     vmguard::Definitions definitions_;
     std::vector<std::pair<domain::DiskProbe, Moment>> open_reads_;  ///< with their earliest ends
+    std::vector<vmguard::NoteUpdate> open_notes_;
     ImageQuestions image_questions_;
     HealthProbes health_probes_;
     vmguard::QuorumCensus census_;

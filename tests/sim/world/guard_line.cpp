@@ -149,6 +149,12 @@ void GuardLine::watch_outages(const agreement::Agreement& agreement, Instant now
     }
 }
 
+void GuardLine::watch_guard(const agreement::Agreement& agreement, Instant now) {
+    if (now < watch_due_) return;
+    watch_due_ = now + 1s;
+    reports_.watch_guard(agreement.state());
+}
+
 void GuardLine::guard_left() {
     presence_.reset();
     preflight_ = {};

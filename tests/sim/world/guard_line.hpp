@@ -56,6 +56,8 @@ class GuardLine {
     const guests::VmView& view() const { return view_; }
     /// Lets the outage watch look, once a second.
     void watch_outages(const agreement::Agreement& agreement, Instant now, Duration realtime);
+    /// As inquestd on a host with libvirt, once a second.
+    void watch_guard(const agreement::Agreement& agreement, Instant now);
     /// Has this daemon raised an alert for the VM, and not cleared it?
     bool has_alerted(const VmUuid& vm) const { return alerted_.contains(vm); }
     /// Proposes the reports that the agreed state does not show yet.
@@ -75,6 +77,7 @@ class GuardLine {
     guests::VmView view_;
     guests::OutageWatch outages_;
     Instant outages_due_{};
+    Instant watch_due_{};
     std::set<VmUuid> alerted_;
     guests::DefinitionDigests digests_;
     std::optional<wire::GuardStatus> presence_;

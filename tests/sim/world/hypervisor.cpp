@@ -3,6 +3,7 @@
 #include "tests/sim/world/pve_node.hpp"
 #include "tests/sim/world/vms.hpp"
 #include "vmguard/domain/restart_reason.hpp"
+#include "vmguard/libvirt/xml/format.hpp"
 #include "vmguard/libvirt/xml/marking.hpp"
 #include "vmguard/rules/disk_terms.hpp"
 
@@ -164,7 +165,8 @@ std::optional<std::string> Hypervisor::advance(Job& job, Moment now, const Peers
         case VmAction::start: break;
         case VmAction::destroy:
             // librbd's requests end with its process.
-            if (disks_stall(domain.images, now) && executes(order.uuid) &&
+            if (disks_stall(domain.images, now) &&
+                (executes(order.uuid) || domain.is_paused_by_guard) &&
                 !all_lie_on({ceph_storage}, domain.images))
                 late_writers_[order.uuid] = domain.images;
             note_harm(job, domain);
@@ -183,8 +185,14 @@ std::optional<std::string> Hypervisor::advance(Job& job, Moment now, const Peers
             break;
         case VmAction::pause:
             if (!is_active(domain.seen.run_state)) return "domain is not running";
-            note_harm(job, domain);
-            domain.seen.run_state = RunState::paused;
+            if (!std::exchange(job.has_paused, true) && executes(order.uuid)) {
+                note_harm(job, domain);
+                domain.seen.run_state = RunState::paused;
+                domain.is_paused_by_guard = true;
+            }
+            // QEMU stops the processors, and then drains the disks (do_vm_stop).
+            job.due = now + slow_order_time;
+            if (!is_container(order.uuid) && disks_stall(domain.images, now)) return std::nullopt;
             break;
         case VmAction::resume:
             if (!is_active(domain.seen.run_state)) return "domain is not running";
@@ -197,7 +205,7 @@ std::optional<std::string> Hypervisor::advance(Job& job, Moment now, const Peers
 /// An incomplete copy of a guest that runs elsewhere is no guest.
 void Hypervisor::note_harm(const Job& job, const Domain& domain) {
     if (domain.seen.run_state == RunState::running || domain.seen.run_state == RunState::io_error ||
-        domain.has_migrated || domain.guest.is_paused_by_hand())
+        domain.has_migrated || domain.guest.is_paused_by_hand() || domain.is_paused_by_guard)
         harms_.push_back({job.order.uuid, job.order.action, job.ordered, domain.has_migrated,
                           domain.button_pressed.value_or(job.ordered),
                           domain.seen.handover ? domain.seen.handover->epoch : 0});
@@ -213,12 +221,18 @@ std::optional<std::string> Hypervisor::start(Job& job, Moment now) {
             return "its definition has changed";
         }
     }
-    if (const auto error = check_disks(request)) {
+    const auto find = [this](const domain::Source& source) { return identify(path_of(source)); };
+    const auto noted = follow_note(vmguard::libvirt_xml(), request, read_note(request), find);
+    if (!noted) {
+        job.error_kind = ErrorKind::outdated;
+        return noted.error().message;
+    }
+    if (const auto error = check_disks(*noted)) {
         job.error_kind = error->kind;
         return error->message;
     }
-    job.defined = request.definition;
-    if (std::string error = start(request.uuid, request.definition, now); !error.empty())
+    job.defined = noted->definition;
+    if (std::string error = start(request.uuid, noted->definition, now); !error.empty())
         return error;
     return await_disks(job, now);
 }
@@ -262,7 +276,7 @@ void Hypervisor::end(Domain& domain, RunState as) {
     domain.button_pressed.reset();
     domain.seen.handover.reset();
     domain.seen.interrupted = false;
-    domain.has_migrated = domain.has_sent_memory = false;
+    domain.has_migrated = domain.has_sent_memory = domain.is_paused_by_guard = false;
     domain.guest = {};
     domain.qemu_hang = {};
     domain.is_blocklisted = false;
@@ -304,7 +318,7 @@ void Hypervisor::run(Domain& domain, Moment now) const {
                           (disks_fail(domain.images, now) || domain.is_blocklisted ||
                            all_lie_on(cut_, domain.images));
     domain.seen.run_state = is_stuck ? RunState::io_error : RunState::running;
-    domain.has_migrated = domain.has_sent_memory = false;
+    domain.has_migrated = domain.has_sent_memory = domain.is_paused_by_guard = false;
     domain.guest.resumes_at = end_of_time;
     domain.seen.interrupted = false;
     if (domain.seen.handover && domain.seen.handover->has_never_run) domain.seen.handover.reset();

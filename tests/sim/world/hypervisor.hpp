@@ -79,6 +79,7 @@ class Hypervisor {
         bool is_on_look_alike = false;  ///< its process has opened a replica
         bool is_unguarded = false;      ///< the hook's lists lack it; it has autostart
         bool awaits_autostart = false;
+        bool is_paused_by_guard = false;
     };
     /// Returns why the operation is refused; empty: it may go on.
     using Hook = std::function<std::optional<Error>(const vmguard::HookRequest&, Moment)>;
@@ -104,6 +105,9 @@ class Hypervisor {
     }
     /// Nothing while the storage stalls.
     std::optional<domain::DiskRead> read(const std::string& path, Moment now) const;
+    /// Nothing while the storage stalls.
+    std::optional<vmguard::NoteResult> update_note(const vmguard::NoteUpdate& update,
+                                                   Moment now) const;
     /// What a connection to the guest's service meets now.
     ServiceAnswer ask_service(const VmUuid& uuid, Moment now) const;
     /// As vmguard/libvirt/guest.cpp.
@@ -136,9 +140,10 @@ class Hypervisor {
     /// As Proxmox VE when corosync is cut: a start waits until pmxcfs notices, and then none
     /// begins.
     void lose_quorum(Moment now, Duration length);
-    /// A guest that reaches none of its disks is paused; one that reaches any may run on.
-    void cut_off(const std::vector<std::string>& storages, Moment now);
-    void unfence() { cut_.clear(); }
+    /// The guests execute on, as idle ones do, or those whose requests hang.
+    void cut_off(const std::vector<std::string>& storages);
+    /// A guest that Ceph has shut out meets its first error now.
+    void unfence(Moment now);
     const std::vector<std::string>& cut() const { return cut_; }
 
     void slow_migrations(Duration by) { migration_delay_ = by; }
@@ -154,6 +159,7 @@ class Hypervisor {
     bool has_bridge = true;
     bool has_look_alikes = false;
     bool has_multipath = false;
+    std::shared_ptr<DiskNotes> notes = std::make_shared<DiskNotes>();
 
     // virsh. Each returns why it failed; empty: it is done.
     std::string start(const VmUuid& uuid, const std::string& xml, Moment now);
@@ -242,6 +248,7 @@ class Hypervisor {
         bool is_copying = false;  ///< a migration has made its paused copy
         bool has_client = true;
         bool is_aborted = false;
+        bool has_paused = false;  ///< and waits for the guest's open requests
     };
 
     struct OpenExamination {
@@ -251,6 +258,7 @@ class Hypervisor {
     };
 
     std::optional<std::string> start(Job& job, Moment now);
+    std::string read_note(const vmguard::ActionRequest& start) const;
     std::optional<std::string> await_disks(Job& job, Moment now) const;
     void open_disks(Domain& domain, Moment now) const;
     bool knows_of_lost_quorum(Moment now) const;

@@ -48,7 +48,8 @@ void Hypervisor::befall_guest(const VmUuid& uuid, const Event& event, Moment now
 
 bool Hypervisor::can_flush(const Domain& domain, Moment now) const {
     return executes(domain.seen.uuid) && !disks_stall(domain.images, now) &&
-           !domain.guest.hung_since && !domain.qemu_hang.has(now);
+           !all_lie_on(cut_, domain.images) && !domain.guest.hung_since &&
+           !domain.qemu_hang.has(now);
 }
 
 bool Hypervisor::press_button(Domain& domain, Moment ordered, Moment now) const {

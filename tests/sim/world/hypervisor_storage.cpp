@@ -50,14 +50,20 @@ std::optional<vmguard::ActionError> Hypervisor::check_disks(
     return result_of(start, wrong_disk(start, find)).error;
 }
 
-void Hypervisor::cut_off(const std::vector<std::string>& storages, Moment now) {
+void Hypervisor::cut_off(const std::vector<std::string>& storages) {
     cut_.insert(cut_.end(), storages.begin(), storages.end());
     for (auto& [uuid, domain] : domains_) {
         for (const std::string& path : domain.images) {
             if (is_active(domain.seen.run_state) && is_on_ceph(path) && !reaches(path))
                 domain.is_blocklisted = true;
         }
-        if (domain.seen.run_state == vmguard::ListedVm::RunState::running) run(domain, now);
+    }
+}
+
+void Hypervisor::unfence(Moment now) {
+    cut_.clear();
+    for (auto& [uuid, domain] : domains_) {
+        if (executes(uuid) && domain.is_blocklisted) run(domain, now);
     }
 }
 

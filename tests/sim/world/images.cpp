@@ -59,6 +59,13 @@ bool all_lie_on(const std::vector<std::string>& storages, const Images& images) 
                        [&](const std::string& path) { return are_disks_fenced(storages, path); });
 }
 
+std::string note_folder(const Images& images) {
+    const auto file = std::ranges::find_if(images, [](const std::string& path) {
+        return storage_of(path) != local_storage && !is_on_ceph(path);
+    });
+    return file == images.end() ? "" : image_path(storage_of(*file), ".inquest/");
+}
+
 /// The text is what `inquest vm guard` would commit: marked, and with the drivers settled.
 std::string domain_text(const VmUuid& uuid, std::string_view name, const Images& images,
                         std::string_view mirror) {

@@ -10,6 +10,7 @@
 #include "vmguard/domain/identity.hpp"
 
 #include <array>
+#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -42,6 +43,11 @@ const std::string& path_of(const domain::Source& source);
 /// Is the image on one of these storages?
 bool are_disks_fenced(const std::vector<std::string>& storages, std::string_view path);
 bool all_lie_on(const std::vector<std::string>& storages, const Images& images);
+
+/// The texts of the notes on the shared storages, by their paths.
+using DiskNotes = std::map<std::string, std::string>;
+/// The folder of a VM's note; empty: none of its images is a file on shared storage.
+std::string note_folder(const Images& images);
 
 /// `mirror`: a block job copies the first disk to that path; empty: no job runs.
 std::string domain_text(const VmUuid& uuid, std::string_view name, const Images& images,

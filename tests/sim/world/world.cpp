@@ -51,6 +51,9 @@ World::World(Setup setup, std::vector<Watcher*> watchers)
     constexpr std::size_t actions_of_a_busy_step = 64;
     actions_.reserve(actions_of_a_busy_step);
     begin_hosts();
+    for (Host& host : hosts_) {
+        if (Guard* guard = host.guard()) guard->hypervisor().notes = disk_notes_;
+    }
     if (setup_.ceph) begin_ceph();
     if (setup_.with_clients) put(Due::Kind::command, dawn + clients_.pause());
 }

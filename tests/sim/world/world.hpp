@@ -13,6 +13,7 @@
 #include "tests/sim/world/event_queue.hpp"
 #include "tests/sim/world/fence_yard.hpp"
 #include "tests/sim/world/host.hpp"
+#include "tests/sim/world/images.hpp"
 #include "tests/sim/world/keys.hpp"
 #include "tests/sim/world/moment.hpp"
 #include "tests/sim/world/network.hpp"
@@ -90,6 +91,7 @@ class World {
     std::size_t vms() const { return static_cast<std::size_t>(setup_.guests); }
     /// The machines on which that VM executes now: no more than one, if all is well.
     Nodes executing(const VmUuid& vm) const;
+    const DiskNotes& disk_notes() const { return *disk_notes_; }
     const std::vector<FormerMachine>& former_machines() const { return formers_; }
     /// Who leads the newest term that anyone leads, among those that run.
     std::optional<std::size_t> coordinator() const;
@@ -276,6 +278,7 @@ class World {
     std::vector<FormerMachine> formers_;
     std::size_t images_made_ = 0;
     FenceYard fences_;
+    std::shared_ptr<DiskNotes> disk_notes_ = std::make_shared<DiskNotes>();
     std::shared_ptr<PveFiles> pve_files_;  ///< null without Proxmox VE
     std::optional<Corosync> corosync_;
     std::optional<CephCluster> ceph_;

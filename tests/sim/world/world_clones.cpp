@@ -31,6 +31,7 @@ void World::boot_clone(std::size_t place, Verb verb) {
     FormerMachine former = host.change_machine(now_, is_confirmed ? other : host.machine());
     if (former.guard) {
         former.place = place;
+        host.guard()->hypervisor().notes = disk_notes_;
         if (former.guard->hypervisor().pve() != nullptr) {
             former.guard->hypervisor().see(CorosyncView{.is_quorate = false, .can_write = false});
             install_proxmox(place);

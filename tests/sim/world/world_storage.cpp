@@ -18,9 +18,9 @@ bool World::is_cut(std::size_t place, const FenceDevice& device) const {
 
 /// The machine keeps its power, and every storage that the device does not cover.
 void World::cut_storage(std::size_t place, const FenceDevice& device) {
-    if (Guard* guard = hosts_[place].guard()) guard->hypervisor().cut_off(device.covers, now_);
+    if (Guard* guard = hosts_[place].guard()) guard->hypervisor().cut_off(device.covers);
     for (const FormerMachine& former : formers_) {
-        if (former.place == place) former.guard->hypervisor().cut_off(device.covers, now_);
+        if (former.place == place) former.guard->hypervisor().cut_off(device.covers);
     }
     tell_of_hypervisor(place);
 }
@@ -37,9 +37,9 @@ void World::cut_storage_by_hand(std::size_t place) {
 
 /// A device knows a node by its address or its key, and a former machine has the same ones.
 void World::restore_storage(std::size_t place) {
-    if (Guard* guard = hosts_[place].guard()) guard->hypervisor().unfence();
+    if (Guard* guard = hosts_[place].guard()) guard->hypervisor().unfence(now_);
     for (const FormerMachine& former : formers_) {
-        if (former.place == place) former.guard->hypervisor().unfence();
+        if (former.place == place) former.guard->hypervisor().unfence(now_);
     }
 }
 

@@ -86,6 +86,9 @@ void World::tell_of_vms(std::size_t place) {
     line->watch_outages(host.scribe().agreement(), host.clock().since_boot(now_),
                         host.clock().realtime(now_));
     line->submit_pending(host.scribe().agreement(), host.clock().since_boot(now_));
+    // The world's Proxmox VE has definitions in libvirt's XML too.
+    if (host.runs() && host.guard()->hypervisor().pve() == nullptr)
+        line->watch_guard(host.scribe().agreement(), host.clock().since_boot(now_));
 }
 
 /// A guard's report takes no time to reach the members that the bus reaches now.

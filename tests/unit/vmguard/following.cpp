@@ -46,7 +46,7 @@ domain::Identity identity_of(const domain::Source& source) {
 
 /// One node, with a ledger that accepts what its guard proposes. Other nodes reach /srv.
 struct Host {
-    Host() { become(Goal::run); }
+    explicit Host(Level of_cluster = 4) : level(of_cluster) { become(Goal::run); }
 
     Clocks now() const { return {at(clock), clock, clock}; }
 
@@ -70,10 +70,13 @@ struct Host {
     void pass(Duration time) {
         for (const Duration ends = clock + time; clock < ends;) {
             clock += 100ms;
+            if (is_renewed) lease_ends = clock + 1min;
             duty.digest = wire::definition_digest(agreed, {});
-            wire::DesiredState all{.lease = {now().reading(), 5s},
+            wire::DesiredState all{.node = node,
+                                   .lease = {now().reading(), lease_ends - clock},
                                    .vms = {duty},
                                    .syncs_definitions = syncs_definitions};
+            all.level = level;
             all.disk_report.questions = questions_of_peers;
             for (const wire::DiskQuestion& question : guard.status(now()).disk_report.questions) {
                 if (question.source.starts_with("file /srv/") ||
@@ -83,7 +86,7 @@ struct Host {
             guard.receive(all, now());
             const auto bytes = static_cast<std::uint32_t>(agreed.size());
             guard.receive(wire::DefinitionPiece{web, duty.digest, {}, bytes, 0, agreed}, now());
-            guard.receive_listing({.asked = now().now, .vms = {seen, other}}, now());
+            if (is_listed) guard.receive_listing({.asked = now().now, .vms = {seen, other}}, now());
             carry_out(guard.step(now()));
         }
     }
@@ -105,8 +108,17 @@ struct Host {
             agreed = proposal.definition;
             duty.disks = proposal.disks;
         }
+        for (const NoteUpdate& update : tasks.notes) {
+            if (note_result != NoteResult::outdated)
+                note = note_result == NoteResult::written ? update.text : "";
+            guard.updated_note(web, note_result, now());
+        }
         for (const ActionRequest& order : tasks.requests) {
-            end();
+            if (order.action == VmAction::pause || order.action == VmAction::resume)
+                seen.run_state =
+                    order.action == VmAction::pause ? RunState::paused : RunState::running;
+            else
+                end();
             if (order.action == VmAction::start) {
                 started = order;
                 seen.run_state = RunState::running;
@@ -136,6 +148,13 @@ struct Host {
     int marks = 0;
     bool commits = true;
     bool syncs_definitions = true;
+    Level level;
+    std::string node = "n1";
+    bool is_listed = true;
+    bool is_renewed = true;
+    Duration lease_ends{};
+    NoteResult note_result = NoteResult::written;
+    std::string note;
 };
 
 TEST_CASE("following: a VM that nothing changes keeps its definition, and learns its disks") {
@@ -230,6 +249,110 @@ TEST_CASE("following: a snapshot is marked first, and agreed on when others reac
     host.pass(1s);
     CHECK(host.duty.drift == Drift::none);
     CHECK(domain::disks_of(host.agreed) == domain::disks_of(overlay));
+}
+
+/// The start on n2 after the death of `host`, by its note.
+tl::expected<ActionRequest, Error> next_start(const Host& host, const std::string& node = "n2",
+                                              std::uint64_t epoch = 2) {
+    return follow_note(libvirt_xml(),
+                       {.definition = host.agreed,
+                        .disks = host.duty.disks,
+                        .note_owner = NoteOwner{web, 0, node, epoch}},
+                       host.note, identity_of);
+}
+
+TEST_CASE("following: a node that is cut off tells its successor by a note") {
+    Host host(5);
+    host.pass(1s);
+    host.commits = host.is_renewed = false;
+    host.seen.live = host.seen.defined = overlay;
+    host.pass(10s);
+    CHECK(host.seen.run_state == RunState::running);
+    CHECK(first_disk(next_start(host).value().definition) == "/srv/top");
+    SUBCASE("its own libvirt knows better, unless another node has owned the VM") {
+        CHECK(first_disk(next_start(host, "n1").value().definition) == "/srv/base");
+        CHECK(first_disk(next_start(host, "n1", 3).value().definition) == "/srv/top");
+    }
+    SUBCASE("a block job may have pivoted") {
+        host.seen.live = copying;
+        host.pass(1s);
+        CHECK(next_start(host).error().message.starts_with("n1 changed its disks"));
+    }
+    SUBCASE("no storage cut covers the new disk") {
+        host.seen.live = host.seen.defined = vm(disk("/vms/top"));
+        host.pass(1s);
+        CHECK_FALSE(next_start(host));
+    }
+    SUBCASE("the note is damaged") {
+        host.note.resize(5);
+        CHECK_FALSE(next_start(host));
+    }
+    SUBCASE("the agreement ends the note") {
+        host.commits = true;
+        host.pass(3s);
+        CHECK(first_disk(host.agreed) == "/srv/top");
+        CHECK(host.note.empty());
+    }
+}
+
+TEST_CASE("following: no disk is agreed on while an outdated note may be left") {
+    Host host(5);
+    host.note_result = NoteResult::outdated;
+    host.seen.live = host.seen.defined = overlay;
+    host.pass(4s);
+    CHECK(host.duty.drift == Drift::changing);
+    host.note_result = NoteResult::absent;
+    host.pass(4s);
+    CHECK(host.duty.drift == Drift::none);
+    CHECK(first_disk(host.agreed) == "/srv/top");
+}
+
+TEST_CASE("following: a guest whose new disk can be told to nobody stands still") {
+    Host host(5);
+    host.note_result = NoteResult::absent;
+    host.commits = host.is_renewed = false;
+    host.pass(5s);
+    host.seen.live = host.seen.defined = overlay;
+    host.pass(1500ms);
+    CHECK(host.seen.run_state == RunState::paused);
+    host.commits = host.is_renewed = true;
+    host.pass(2s);
+    CHECK(host.seen.run_state == RunState::running);
+    CHECK(first_disk(host.agreed) == "/srv/top");
+}
+
+TEST_CASE("following: only a new listing ends the mark of an unwatched VM") {
+    Host host(5);
+    host.is_listed = false;
+    host.pass(3s);
+    host.duty.drift = Drift::unwatched;
+    host.pass(3s);
+    CHECK(host.duty.drift == Drift::unwatched);
+    host.is_listed = true;
+    host.pass(1s);
+    CHECK(host.duty.drift == Drift::none);
+}
+
+TEST_CASE("following: a node that comes back knows the disks of its unwatched VM") {
+    Host host(5);
+    host.duty.drift = Drift::unwatched;
+    host.seen.defined = overlay;
+    host.reboot();
+    host.become(Goal::run);
+    host.pass(2s);
+    CHECK(host.seen.run_state == RunState::running);
+    CHECK(first_disk(host.agreed) == "/srv/top");
+}
+
+TEST_CASE("following: libvirt keeps no record of the disks of an unwatched transient VM") {
+    Host host(5);
+    host.duty.drift = Drift::unwatched;
+    host.seen.defined.clear();
+    host.reboot();
+    host.become(Goal::run);
+    host.pass(2s);
+    CHECK(host.seen.run_state == RunState::off);
+    CHECK(host.duty.drift == Drift::changing);
 }
 
 TEST_CASE("following: a disk on a file system with two mounts is reached under either name") {

@@ -1,0 +1,53 @@
+// The rule for a guest whose node gets no renewal of its lease, and may so be about to lose the VM.
+//
+// A storage cut stops the guest's writes, but the guest would keep its addresses and the storage
+// that it mounts itself until the lease ends. So the guard pauses a guest that has lost its disks
+// too. That proves nothing to other nodes: a paused guest counts as running.
+#include "vmguard/rules/decision_parts.hpp"
+
+namespace inquest::vmguard::rule {
+namespace {
+
+/// Why the guest must stand still; nullptr: it may run.
+const char* why_pause(const LocalVm& vm, const HostContext& host) {
+    if (host.unrenewed_for < renewal_gap_max) return nullptr;
+    // The next owner would start the VM from the agreed disks, and lose these writes.
+    if (vm.blockers.has_unknown_writes)
+        return "the cluster does not know its new disks; it resumes when the lease is renewed";
+    // No storage cut frees such a VM.
+    if (vm.desired->when_isolated == wire::WhenIsolated::keep_running ||
+        vm.desired->drift == VmDrift::What::unreachable)
+        return nullptr;
+    if (!vm.has_lost_disks || host.unrenewed_for < host.condemn_after / 2) return nullptr;
+    return "this node has lost its disks and the cluster; it resumes when the lease is renewed";
+}
+
+}  // namespace
+
+Decision pause_if_cut_off(Decision decision, const LocalVm& vm, const HostContext& host) {
+    const bool is_here = is_ours(*vm.desired) || may_inherit(*vm.desired);
+    if (!is_here || !vm.is_active() || vm.is_desired_stale() || host.has_lost_lease() ||
+        decision.action == VmAction::destroy || vm.in<phase::Migrating>())
+        return decision;
+    const char* why = why_pause(vm, host);
+    const bool is_pausing = vm.pending.has(VmAction::pause);
+    // The record must outlast a pause that waits for the storage.
+    if (is_pausing) decision.record.reset();
+    if (why != nullptr && vm.actual->run_state == RunState::running && !vm.actual->is_halted &&
+        !vm.pending.has(VmAction::start)) {
+        Decision pause{.state = decision.state, .why = why, .action = VmAction::pause};
+        // A hand-over keeps its record. The back end lists such a guest as interrupted.
+        if (is_ours(*vm.desired) && !vm.is_shared())
+            pause.record = VmRecord{vm.desired->ownership_index, RecordedState::paused_by_guard};
+        return pause;
+    }
+    const bool awaits_renewal = vm.paused_at && *vm.paused_at >= host.renewed_at;
+    if (decision.action == VmAction::resume && (why != nullptr || awaits_renewal || is_pausing)) {
+        decision.action.reset();
+        decision.check_images = false;
+        decision.why = why != nullptr ? why : "it resumes when the lease is renewed";
+    }
+    return decision;
+}
+
+}  // namespace inquest::vmguard::rule

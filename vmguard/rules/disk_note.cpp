@@ -1,0 +1,84 @@
+#include "vmguard/rules/disk_note.hpp"
+
+#include "vmguard/rules/driver_traits.hpp"
+#include "vmguard/rules/vm_record.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <optional>
+#include <sstream>
+
+namespace inquest::vmguard {
+namespace {
+
+/// The first line: `<?inquest n1 7 DISK STORAGE ... ?>`, with the node and its epoch.
+constexpr std::string_view note_head = "<?inquest";
+constexpr std::string_view note_head_end = "?>";
+
+struct Note {
+    std::string node;
+    std::uint64_t epoch = 0;
+    std::vector<AgreedDisk> disks;
+    std::string_view definition;
+};
+
+std::optional<Note> parse_note(std::string_view text) {
+    const std::size_t end = text.find(note_head_end);
+    if (!text.starts_with(note_head) || end == text.npos || end < note_head.size())
+        return std::nullopt;
+    std::istringstream words(std::string(text.substr(note_head.size(), end - note_head.size())));
+    Note note;
+    if (!(words >> note.node >> note.epoch)) return std::nullopt;
+    for (AgreedDisk disk; words >> disk.disk >> disk.storage >> disk.shareable;)
+        note.disks.push_back(disk);
+    note.definition = text.substr(end + note_head_end.size());
+    return note;
+}
+
+/// A storage cut has freed the VM only from the storages of its agreed disks.
+bool lies_on_agreed_storages(const Note& note, const std::vector<AgreedDisk>& agreed) {
+    return std::ranges::all_of(note.disks, [&](const AgreedDisk& disk) {
+        return std::ranges::count(agreed, disk.storage, &AgreedDisk::storage) > 0;
+    });
+}
+
+}  // namespace
+
+std::string note_name(const NoteOwner& owner) {
+    return fmt::format("{}.{}.xml", uuid_text(owner.uuid), owner.disks_chosen_at);
+}
+
+std::string note_text(const NoteOwner& owner, const std::vector<AgreedDisk>& disks,
+                      std::string_view definition) {
+    std::string text = fmt::format("{} {} {}", note_head, owner.node, owner.epoch);
+    for (const AgreedDisk& disk : disks)
+        text += fmt::format(" {} {} {:d}", disk.disk, disk.storage, disk.shareable);
+    return fmt::format("{} {}\n{}", text, note_head_end, definition);
+}
+
+bool binds(std::string_view note, const NoteOwner& owner) {
+    const std::optional<Note> read = parse_note(note);
+    return !note.empty() && !(read && read->node == owner.node && read->epoch + 1 >= owner.epoch);
+}
+
+tl::expected<ActionRequest, Error> follow_note(const DriverTraits& format, ActionRequest start,
+                                               std::string_view note,
+                                               const domain::Identify& identify) {
+    if (!start.note_owner || !binds(note, *start.note_owner)) return start;
+    const Note read = parse_note(note).value_or(Note{.node = "a node"});
+    const std::vector<domain::Disk> disks = format.disks_of(read.definition);
+    if (!read.disks.empty() && format.differing_disks(start.definition, read.definition).empty())
+        return start;
+    if (read.disks.empty() || domain::agreed_disks(disks, identify, read.disks) != read.disks ||
+        (read.node != start.note_owner->node && !lies_on_agreed_storages(read, start.disks)))
+        return tl::unexpected(Error{fmt::format(
+            "{} changed its disks; guard it with the XML in .inquest/ beside them, or use "
+            "--from-agreed",
+            read.node)});
+    start.definition = format.with_disks(start.definition, read.definition);
+    start.disks = read.disks;
+    return start;
+}
+
+}  // namespace inquest::vmguard
