@@ -99,7 +99,9 @@ std::vector<DiskEvidence> renewed_evidence(const std::vector<FoundDisk>& disks,
     });
     std::vector<DiskEvidence> all = is_complete ? std::vector<DiskEvidence>() : terms.evidence;
     for (const FoundDisk& disk : disks) {
-        for (const std::uint64_t answer : renewed(disk, terms))
+        for (const std::uint64_t answer : is_complete&& disk.follows_owner
+                                              ? answers_to_keep(disk, terms.node)
+                                              : renewed(disk, terms))
             all.push_back({digest_of(disk.subject), answer});
     }
     std::ranges::sort(all);

@@ -31,6 +31,9 @@ struct FoundDisk {
     std::string share{};
     /// The ledger knows it by other means, so it passes while its subject has no evidence.
     bool is_vouched = false;
+    /// The running guest uses whatever its node has now: the content of a base image after a block
+    /// commit, or the folder to which the guard saves the firmware state.
+    bool follows_owner = false;
     Defect defect{};  ///< why it is unknown; or the words for it, if it is not the agreed one
 };
 

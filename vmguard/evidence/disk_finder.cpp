@@ -73,6 +73,7 @@ FoundDisk DiskFinder::base(const Source& source) {
     const auto digest = content_digest(path, patience_);
     if (!digest) return unknown(copy, path + " " + digest.error(), "wait, or check its storage");
     copy.answers = {*digest};
+    copy.follows_owner = true;
     return copy;
 }
 

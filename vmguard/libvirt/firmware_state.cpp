@@ -121,7 +121,9 @@ domain::FoundDisk FirmwareState::found(const Part& part, evidence::DiskFinder& f
                        fmt::format("mount shared storage at {} on each node", shared_.string())}};
     std::error_code ignored;
     const bool has_copy = fs::exists(part.copy, ignored);
-    if (!has_copy && terms.is_home && !fs::exists(part.own, ignored)) return {};
+    const bool is_first_evidence =
+        terms.answers(subject_of(part.what)).empty() && fs::exists(part.own, ignored);
+    if (!has_copy && terms.is_home && !is_first_evidence) return {};
     if (!has_copy && !terms.is_home)
         return {
             .reach = Reach::shared,
@@ -141,6 +143,7 @@ std::vector<domain::FoundDisk> FirmwareState::found(evidence::DiskFinder& finder
     for (const Part& part : parts_) {
         all.push_back(found(part, finder, terms));
         all.back().name = all.back().subject = subject_of(part.what);
+        all.back().follows_owner = true;
     }
     for (const Part& part : shared_parts_) {
         all.push_back(finder.folder(subject_of(part.what), part.own.parent_path()));

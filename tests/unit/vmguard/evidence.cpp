@@ -79,6 +79,15 @@ TEST_CASE("evidence: a mount that changes below a running VM changes nothing") {
         CHECK(renewed_evidence({now}, terms) == terms.evidence);
 }
 
+TEST_CASE("evidence: a base image that a block job has changed outdates the other copies") {
+    FoundDisk before = found(Reach::copied, {1}), after = found(Reach::copied, {2});
+    after.follows_owner = true;
+    const DiskTerms terms = at_home(on("n1", before));
+    CHECK(renewed_evidence({after}, terms) == on("n1", after).evidence);
+    // An owner that has lost a storage knows too little.
+    CHECK(renewed_evidence({after, {"/nas/b", "/nas/b"}}, terms) == terms.evidence);
+}
+
 TEST_CASE("evidence: the owner renews a mark that was deleted") {
     FoundDisk before = found(Reach::shared, {1}), after = found(Reach::shared, {2});
     before.share = after.share = "fuse:nas/";
