@@ -171,6 +171,11 @@ void VmReports::submit_releases(const ClusterState& state) {
             continue;
         auto release = release_of(state.vms, seen, here_);
         if (!release) continue;
+        // The guard ends that mark first, or no other node could take the VM.
+        const auto marking = marking_.find(seen.uuid);
+        if (state.vms.vm(seen.uuid)->drift.what == VmDrift::What::unwatched ||
+            (marking != marking_.end() && is_waiting(marking->second)))
+            continue;
         if (state.level >= 1) release->how = wire::sanitize(seen.why, last_stop_bytes_max);
         const auto end = std::ranges::find(guard_status_->moves, seen.uuid, &wire::MoveEnd::uuid);
         const AgreedMember* destination = end == guard_status_->moves.end()

@@ -82,7 +82,10 @@ class ContainerRuntime final : public Runtime {
         }
     }
 
-    std::optional<Error> pause(Id id) const override { return Container(id).freeze(); }
+    std::optional<Error> pause(Id id) const override {
+        interruptions.set(id);
+        return Container(id).freeze();
+    }
 
     std::optional<Error> resume(const Context&, Id id) const override {
         std::optional<Error> error = Container(id).thaw();

@@ -67,7 +67,7 @@ vmguard::ActionResult perform(Context& context, const vmguard::ActionRequest& re
         case VmAction::start: break;
         case VmAction::shut_down: return done(runtime.shut_down(id));
         case VmAction::destroy: permits.clear(id); return done(runtime.destroy(context, id));
-        case VmAction::pause: interruptions.set(id); return done(runtime.pause(id));
+        case VmAction::pause: return done(runtime.pause(id));
         case VmAction::resume: return done(runtime.resume(context, id));
         case VmAction::move: return move_live(context, request, *move);
         case VmAction::abort_move: return abort_move(request, move);

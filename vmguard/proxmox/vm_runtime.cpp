@@ -55,7 +55,13 @@ class VmRuntime final : public Runtime {
         return std::nullopt;
     }
 
-    std::optional<Error> pause(Id id) const override { return run_qmp(id, "stop"); }
+    /// `stop` may take effect and get no answer, since QEMU then waits for its disks. Without a
+    /// `stop` the flag would make the guard resume a person's next pause.
+    std::optional<Error> pause(Id id) const override {
+        if (auto error = run_qmp(id, "query-status")) return error;
+        interruptions.set(id);
+        return run_qmp(id, "stop");
+    }
 
     std::optional<Error> resume(const Context& context, Id id) const override {
         HostGuest guest(context, id);

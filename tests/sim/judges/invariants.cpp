@@ -69,6 +69,7 @@ const std::vector<Invariant> list{
      "a VM starts from the images that it wrote last, unless a person asks for older ones, or its "
      "node fails within seconds of the change",
      ""},
+    {"cut-guest-stands-still", "no guest behind a storage cut executes beside its successor", ""},
     {"fence-storm", "no more are switched off within fence.window than fence.limit allows", ""},
     {"orders-are-current", "a device is changed only within 3 s of a committed reason", ""},
     {"unfencing-undoes-no-cut", "no node lifts a storage cut on which the cluster counts", ""},

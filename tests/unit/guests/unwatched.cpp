@@ -65,6 +65,18 @@ TEST_CASE("unwatched: a VM whose disks cannot change unseen gets no mark") {
     }
 }
 
+TEST_CASE("unwatched: a guard that wakes releases no VM that still has the mark") {
+    Owner node;
+    REQUIRE(node.after_seconds(3) == Drift::unwatched);
+    node.reports.take(
+        wire::GuardStatus{.vms = {{.uuid = uuid(1), .epoch = 1, .state = wire::VmState::gone}}});
+    node.reports.submit_pending(node.cluster.told.state);
+    CHECK(node.cluster.vm(1).owner);
+    node.cluster.accept(VmDrifted{uuid(1), id(3), Incarnation(4), 1, Drift::none, ""});
+    node.reports.submit_pending(node.cluster.told.state);
+    CHECK_FALSE(node.cluster.vm(1).owner);
+}
+
 TEST_CASE("unwatched: the mark waits for level 5, and replaces no other") {
     const VmDrifted mark{uuid(1), id(3), Incarnation(4), 1, Drift::unwatched, ""};
     CHECK(level_of(ClusterEntry{.body = mark}) == 5);
