@@ -82,3 +82,25 @@ def test_a_key_change_that_waits_tells_of_open_tokens(lab: Lab) -> None:
         lab.start("n3")
         said = output.read()
     expect("n4 has joined meanwhile" in said, said)
+
+
+@needs(nodes=2, members="nobody")
+def test_the_keys_come_over_the_ip_side_of_an_rdma_path(lab: Lab) -> None:
+    """The lab has no such card, so no heartbeat passes, and the join goes no further."""
+    founding = ("inquest", "init", "--cluster", "lab", "--node", "n1", "--timeout", "5s")
+    lab.run("n1", *founding, "--address", "ib=rdma:192.0.2.1@ibsw")
+    token = lab.must("n1", "inquest", "invite", "n2", "--address", "ib=192.0.2.2").out
+    lab.must("n2", "inquest", "join", "-", "--no-start", text=token)
+    lab.must("n2", "test", "-s", "/etc/inquest/keys/cluster.keys")
+
+
+@needs(nodes=3, members="nobody")
+def test_a_token_outlasts_a_time_without_quorum(lab: Lab) -> None:
+    lab.make_cluster(["n1", "n2"])
+    token = invite(lab, "n3")
+    lab.kill("n2")
+    early = lab.run("n3", "inquest", "join", "-", "--timeout", "5s", text=token)
+    expect(early.code == 4 and "coordinator" in early.err, f"it names what is missing: {early}")
+    expect(lab.run("n3", "test", "-e", "/etc/inquest/keys/cluster.keys").code != 0, "no key yet")
+    lab.start("n2")
+    lab.must("n3", "inquest", "join", "-", text=token)
