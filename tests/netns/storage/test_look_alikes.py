@@ -92,8 +92,9 @@ def test_firmware_state_needs_the_agreed_folder(lab: Lab) -> None:
     said = lab.run("n1", "inquest", "vm", "guard", "vm1")
     expect(said.code != 0 and "NVRAM state is on one node" in said.err, f"refused: {said}")
     for node in ("n1", "n2", "n3"):
-        lab.must(node, "sh", "-ec", f"mkdir -p /srv/state /var/lib/libvirt/inquest; ln -s /srv/state {folder}")
-    eventually(lambda: lab.run("n1", "inquest", "vm", "guard", "vm1").code == 0, "now it is guarded")
+        lab.must(node, "mkdir", "-p", "/srv/state", "/var/lib/libvirt/inquest")
+        lab.must(node, "ln", "-s", "/srv/state", folder)
+    eventually(lambda: lab.run("n1", "inquest", "vm", "guard", "vm1").code == 0, "it is guarded")
     mount_copy(lab, "n2")
     await_fits(lab, "vm1", "n3")
 
