@@ -135,7 +135,7 @@ def ipmi_device(node: str) -> str:
 def agreed_toml(shown: str, level: str = "strip", slow: bool = True) -> str:
     """What `inquest config show` prints, with this level for every node. Two things differ
     from what `inquest setup` writes. With `slow`, `watchdog` is longer: a machine that runs a whole
-    cluster may feed late. No level `self` follows the device: it would hide a fence that never
+    cluster may feed late. No level `self` follows the strip: it would hide a fence that never
     comes."""
     others = {"watchdog": f'"{WATCHDOG_RESET}s"'} if slow else {}
     head, *nodes = shown.split("\n[[node]]\n")
@@ -149,7 +149,7 @@ def agreed_toml(shown: str, level: str = "strip", slow: bool = True) -> str:
     devices = {"strip": device, "bmc": "".join(map(ipmi_device, names))}
     levels = f'  [node.fence]\n  levels = ["{level}"]\n'
     fenced = [
-        f"[[node]]\n{node.rstrip()}\n" + levels.replace("bmc", f"bmc-{name}")
+        f"[[node]]\n{node.rstrip()}\n" + levels.replace('"bmc"', f'"bmc-{name}", "self"')
         for name, node in zip(names, nodes)
     ]
     return "\n".join([*lines, devices.get(level, ""), *fenced])
