@@ -67,7 +67,8 @@ std::string own_uuid(const fs::path& folder) {
 /// A copy of the devices below has the same `uuid`, and other names.
 void add_part(DeviceNames& whole, const DeviceNames& part, const std::string& uuid) {
     whole.is_local = whole.is_local || part.is_local;
-    for (const std::string& name : part.names) whole.names.push_back(name + "#" + uuid);
+    for (const std::string& name : part.names)
+        whole.names.push_back(fmt::format("{}#{}", name, uuid));
 }
 
 /// Such as a volume on DRBD, or an array of LUNs. One local part makes all of it local.
@@ -100,7 +101,10 @@ DeviceNames device_names(const fs::path& sys, dev_t device) {
     const std::string numbers = fmt::format("{}:{}", major(device), minor(device));
     if (major(device) == drbd_major) return drbd_names(sys, minor(device));
     const domain::Identity identity = storage::device_identity(sys, numbers);
-    if (identity.kind != domain::Identity::Kind::local_device) return {{identity.disk}};
+    // A mirror of an RBD image has its name, in another cluster.
+    std::string cluster;
+    std::ifstream(sys / "dev/block" / numbers / "device/cluster_fsid") >> cluster;
+    if (identity.kind != domain::Identity::Kind::local_device) return {{identity.disk + cluster}};
     // A loop device is a view of a file, which all that run under this kernel have in common.
     if (major(device) == LOOP_MAJOR) return {{identity.disk}, true};
     return stacked_names(sys, sys / "dev/block" / numbers);

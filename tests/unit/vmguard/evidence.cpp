@@ -185,6 +185,12 @@ TEST_CASE("evidence: a device without a name may have one by its parts, or by DR
     CHECK(names(9, 0).names == std::vector<std::string>{"wwn:0x600a#5f1c"});
     CHECK(names(9, 1).names.empty());
 
+    sys.put("rbd0/device/cluster_fsid", "first");
+    sys.link("dev/block/251:0", "rbd0");
+    const DeviceNames original = names(251, 0);
+    sys.put("rbd0/device/cluster_fsid", "mirror");
+    CHECK(names(251, 0).names != original.names);
+
     const std::string drbd = "kernel/debug/drbd/";
     sys.put(drbd + "resources/web/volumes/0/oldest_requests", "");
     sys.link(drbd + "minors/3", drbd + "resources/web/volumes/0");
