@@ -35,7 +35,14 @@ void VmReports::take(const std::optional<wire::GuardStatus>& guard_status) {
     }
     if (guard_status) shuts_down_ = guard_status->shuts_down;
     if (guard_status) had_no_guests_ = guard_status->guests == RunningVms::none;
-    if (guard_status) silent_seconds_ = 0;
+    if (guard_status) {
+        silent_seconds_ = 0;
+        not_running_.clear();
+        for (const wire::VmStatus& seen : guard_status->vms) {
+            if (seen.epoch != 0 && !wire::may_run(seen.state))
+                not_running_.emplace(seen.uuid, seen.epoch);
+        }
+    }
     // The guard of a machine that fails may end a moment before this daemon.
     if (!guard_status && guard_status_)
         silent_seconds_ = std::max(silent_seconds_, guard_silence_max - 1);
@@ -54,7 +61,7 @@ void VmReports::submit_unwatched(const ClusterState& state) {
     std::vector<VmDrifted> marks;
     for (const GuardedVm& vm : state.vms.list) {
         if (owned_here(state.vms, vm.uuid, vm.epoch, here_) != nullptr &&
-            vm.drift.what == VmDrift::What::none &&
+            vm.drift.what == VmDrift::What::none && !not_running_.contains({vm.uuid, vm.epoch}) &&
             domain::back_end_of(vm.settings.definition.text()).defines_on_each_node)
             marks.push_back({vm.uuid, here_.self, vm.owner->incarnation, vm.epoch,
                              VmDrift::What::unwatched, ""});

@@ -15,6 +15,7 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <utility>
 
 namespace inquest::guests {
@@ -79,7 +80,8 @@ class VmReports {
     std::optional<Instant> shuts_down_since_;
     bool shuts_down_ = false;     ///< by the last guard, which ends before this daemon
     bool had_no_guests_ = false;  ///< by the last guard; none starts without one
-    int silent_seconds_ = 0;      ///< of the guard; a stall of this daemon counts as one
+    std::set<std::pair<VmUuid, std::uint64_t>> not_running_;  ///< the same, with their epochs
+    int silent_seconds_ = 0;  ///< of the guard; a stall of this daemon counts as one
     std::optional<RequestId> announcing_;
     struct Failure {
         std::uint32_t number = 0;

@@ -39,7 +39,7 @@ std::optional<Error> back_up_definition(virDomainPtr domain, const ActionRequest
 tl::expected<ActionRequest, ActionError> with_noted_disks(const ActionRequest& request,
                                                           const std::filesystem::path& state) {
     if (!request.note_owner) return request;
-    const files::FileText note = read_note(state, *request.note_owner, request.definition);
+    const files::FileText note = read_note(state, request);
     if (!note) return tl::unexpected(ActionError{.message = note.error()});
     return follow_note(libvirt_xml(), request, *note, storage::identify).map_error([](Error why) {
         return ActionError{ActionError::Kind::outdated, std::move(why.message)};

@@ -155,7 +155,7 @@ Decision by_ownership(const LocalVm& vm, const HostContext& host, const VmContex
                    : no_action(vm, "this node's ledger lags behind what is recorded here");
     if (is_ours(desired) && vm.is_ending(desired.ownership_index)) return released(vm, host);
     if (is_ours(desired) && vm.in<phase::Migrating>() && !host.has_lost_lease())
-        return watch_migration(vm, host);
+        return pause_if_cut_off(watch_migration(vm, host), vm, host);
     Decision decision = by_goal(vm, host, context);
     if (is_ours(desired) && vm.is_shared())
         decision = while_shared(std::move(decision), vm, context);

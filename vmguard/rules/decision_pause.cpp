@@ -27,21 +27,25 @@ const char* why_pause(const LocalVm& vm, const HostContext& host) {
 Decision pause_if_cut_off(Decision decision, const LocalVm& vm, const HostContext& host) {
     const bool is_here = is_ours(*vm.desired) || may_inherit(*vm.desired);
     if (!is_here || !vm.is_active() || vm.is_desired_stale() || host.has_lost_lease() ||
-        decision.action == VmAction::destroy || vm.in<phase::Migrating>())
+        decision.action == VmAction::destroy ||
+        (decision.action == VmAction::abort_move && !vm.pending.has(VmAction::abort_move)))
         return decision;
     const char* why = why_pause(vm, host);
     const bool is_pausing = vm.pending.has(VmAction::pause);
-    // The record must outlast a pause that waits for the storage.
-    if (is_pausing) decision.record.reset();
+    const bool awaits_renewal = vm.paused_at && *vm.paused_at >= host.renewed_at;
+    // The record must outlast a pause that waits for the storage, also one of an earlier guard.
+    if (decision.record && decision.record->what == RecordedState::started &&
+        (is_pausing || (vm.paused_at && vm.is_recorded(RecordedState::paused_by_guard) &&
+                        (awaits_renewal || vm.has_lost_disks))))
+        decision.record.reset();
     if (why != nullptr && vm.actual->run_state == RunState::running && !vm.actual->is_halted &&
         !vm.pending.has(VmAction::start)) {
         Decision pause{.state = decision.state, .why = why, .action = VmAction::pause};
-        // A hand-over keeps its record. The back end lists such a guest as interrupted.
-        if (is_ours(*vm.desired) && !vm.is_shared())
+        // A migration keeps its record, and the guard resumes the guest after one that has failed.
+        if (is_ours(*vm.desired) && !vm.is_shared() && !vm.in<phase::Migrating>())
             pause.record = VmRecord{vm.desired->ownership_index, RecordedState::paused_by_guard};
         return pause;
     }
-    const bool awaits_renewal = vm.paused_at && *vm.paused_at >= host.renewed_at;
     if (decision.action == VmAction::resume && (why != nullptr || awaits_renewal || is_pausing)) {
         decision.action.reset();
         decision.check_images = false;

@@ -65,11 +65,13 @@ class Tracker {
     }
 
     /// The node may have died before it saw the mark that it had proposed for a new disk.
-    /// libvirt's own definition has followed the disks of an unwatched VM, if it named them.
+    /// An unwatched VM has either not started here, or libvirt's definition has followed its disks,
+    /// if that named them.
     bool knows_its_drift() const {
         if (desired_.drift == VmDrift::What::unwatched)
-            return it_.seen && !actual_.defined.empty() &&
-                   driver_.differing_disks(*it_.seen, current()).empty();
+            return it_.seen && (it_.rests_on != desired_.digest ||
+                                (!actual_.defined.empty() &&
+                                 driver_.differing_disks(*it_.seen, current()).empty()));
         return it_.drifted || (it_.unagreed && !moved_disks(driver_, agreed_, current()).empty());
     }
 

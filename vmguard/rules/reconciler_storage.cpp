@@ -177,7 +177,7 @@ void Reconciler::probe_storages(Instant now, Tasks& tasks) {
         if (entry.vm.desired) guarded.push_back(&entry.vm);
     }
     // A storage cut may come at any moment now, and the successor starts right after it.
-    if (unrenewed_for(now) >= renewal_gap_max) {
+    if (desired_->level >= 5 && unrenewed_for(now) >= renewal_gap_max) {
         storage_probes_.read_running(guarded, now, tasks);
         next_ = std::min(next_, after(now, cut_off_probe_interval));
     }
@@ -192,7 +192,7 @@ void Reconciler::probe_storages(Instant now, Tasks& tasks) {
             plan_mapping_check(vm, now);
         }
         if (!vm.disk_fault) vm.disks_were_sound = now;
-        vm.has_lost_disks = storage_probes_.has_lost_disks(vm, now);
+        vm.has_lost_disks = desired_->level >= 5 && storage_probes_.has_lost_disks(vm, now);
         const bool is_lost =
             vm.disk_fault && vm.disk_fault->state != wire::DiskFault::State::doubtful;
         if (!is_lost && has_hung_writes(vm, desired_->storage_timeout, now))

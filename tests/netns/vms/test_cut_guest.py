@@ -6,42 +6,54 @@ import re
 from typing import Any
 
 import ceph_fencing
-import hypervisor
 from check import eventually, expect, needs, stays
 from guests import expect_no_twins, hosts, start_guarded, ticks
+from lab_steps.output import said
 from laboratory import Lab
+from service_lab import on_switch
 from ticker import last_tick
 
 ON_CEPH: dict[str, Any] = {"nodes": 3, "paths": 1, "vms": 1, "members": "ledger", "ceph": "apart"}
 
 
-def state_on(lab: Lab, node: str) -> str:
-    return hypervisor.virsh(lab.record(), node, "domstate", "vm1").stdout.strip()
+def set_ports(lab: Lab, state: str) -> None:
+    plan = lab.record().plan
+    (path,) = plan.path_list()
+    on_switch(lab, *(f"link set {plan.port(node, path)} {state}" for node in plan.node_names()))
 
 
-def with_long_lease(lab: Lab) -> None:
+def switch_then_cut(lab: Lab, status: str) -> None:
+    """`status`: the hypervisor's own command that says whether the guest is paused."""
     ceph_fencing.fence_by(lab, "ceph", "self")
     agreed = lab.must("n1", "inquest", "config", "show").out
     lab.write("n1", "long.toml", re.sub("(?m)^lease = .*", 'lease = "4m"', agreed))
     lab.must("n1", "inquest", "config", "push", "/etc/inquest/long.toml")
-
-
-@needs(**ON_CEPH, bound=600)
-def test_it_survives_a_switch_and_stands_still_beside_a_successor(lab: Lab) -> None:
-    with_long_lease(lab)
     start_guarded(lab, "n1", "vm1")
-    for node in ("n1", "n2", "n3"):
-        lab.cut(node, "lan-*")
-    eventually(lambda: state_on(lab, "n1") == "paused", "it is paused while the switch is away")
-    stays(lab, 15, lambda: state_on(lab, "n1") != "paused", "and stays so")
-    lab.heal_all()
+
+    set_ports(lab, "down")
+    log = "cat /var/log/inquest-guardd.log"
+    eventually(lambda: "action=pause" in said(lab, "n1", log), "the guard pauses it")
+    stays(lab, 15, lambda: "action=resume" in said(lab, "n1", log), "while the switch is away")
+    set_ports(lab, "up")
+    eventually(lambda: "action=resume" in said(lab, "n1", log), "the guard resumes it", 120)
     eventually(lambda: ticks(lab, "vm1"), "it writes again", 120)
     tick = last_tick(lab.name, "vm1")
     expect(tick and tick.boot == 1 and hosts(lab, "vm1") == ["n1"], f"with its memory: {tick}")
 
     lab.cut("n1", "lan-*")
     eventually(lambda: set(hosts(lab, "vm1")) - {"n1"}, "a successor starts", 120)
-    stays(lab, 15, lambda: state_on(lab, "n1") != "paused", "the old guest stands still")
+    eventually(lambda: "paused" in said(lab, "n1", status), "the old guest stands still", 5)
+    stays(lab, 15, lambda: "paused" not in said(lab, "n1", status), "and is not tried again")
     lab.heal_all()
-    eventually(lambda: "n1" not in hosts(lab, "vm1"), "and is ended once n1 learns of its loss")
+    eventually(lambda: "n1" not in hosts(lab, "vm1"), "it is ended once n1 learns of its loss")
     expect_no_twins(lab)
+
+
+@needs(**ON_CEPH, bound=600)
+def test_on_libvirt(lab: Lab) -> None:
+    switch_then_cut(lab, "virsh domstate vm1")
+
+
+@needs(**ON_CEPH, proxmox=True, bound=600)
+def test_on_proxmox(lab: Lab) -> None:
+    switch_then_cut(lab, "echo info status | qm monitor 101")

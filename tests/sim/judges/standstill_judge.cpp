@@ -24,7 +24,8 @@ void StandstillJudge::sampled(const World& world) {
         const Host& machine = world.host(host);
         if (machine.guard() == nullptr) continue;
         const Hypervisor& hypervisor = machine.guard()->hypervisor();
-        if (!machine.is_up(now) || !machine.guard()->knows_its_vms() || hypervisor.hangs(now))
+        if (!machine.is_up(now) || !machine.guard()->knows_its_vms() || hypervisor.hangs(now) ||
+            truth_.state().level < 5)
             unable_[host] = now;
         const Moment patient_until = std::max(unable_[host], truth_.lease_renewed(host)) +
                                      std::max<Duration>(truth_.state().timing.condemn_after, 3s);

@@ -1,7 +1,8 @@
 // Judges `cut-guest-stands-still`: no guest behind a storage cut executes beside its successor.
 //
 // Its host needs a moment to notice the cut, and may have had its lease renewed within
-// `condemn_after`. Without a guard or a hypervisor that works, only the watchdog ends the guest.
+// `condemn_after`. Below level 5, or without a guard or a hypervisor that works, the guest runs
+// until the lease ends.
 #pragma once
 
 #include "tests/sim/judges/circumstances.hpp"

@@ -57,6 +57,13 @@ TEST_CASE("unwatched: a VM whose disks cannot change unseen gets no mark") {
         node.reports.take(std::nullopt);
         CHECK(node.after_seconds(10) == Drift::none);
     }
+    SUBCASE("it has not started yet") {
+        Owner node;
+        node.reports.take(wire::GuardStatus{
+            .guests = RunningVms::some,
+            .vms = {{.uuid = uuid(1), .epoch = 1, .state = wire::VmState::vetoed}}});
+        CHECK(node.after_seconds(10) == Drift::none);
+    }
     SUBCASE("all nodes of Proxmox VE read its definition") {
         VmSettings settings = vm_settings();
         settings.definition = VmDefinition(std::string(domain::summary_head));

@@ -344,6 +344,22 @@ TEST_CASE("following: a node that comes back knows the disks of its unwatched VM
     CHECK(first_disk(host.agreed) == "/srv/top");
 }
 
+TEST_CASE("following: an unwatched VM that has never started on this node starts") {
+    Host host(5);
+    host.end();
+    host.seen.defined.clear();
+    host.records.clear();
+    host.duty.goal = Goal::foreign;
+    host.reboot();
+    host.become(Goal::foreign);
+    host.duty.drift = Drift::unwatched;
+    host.reboot();
+    host.become(Goal::run);
+    host.pass(2s);
+    CHECK(host.seen.run_state == RunState::running);
+    CHECK(host.duty.drift == Drift::none);
+}
+
 TEST_CASE("following: libvirt keeps no record of the disks of an unwatched transient VM") {
     Host host(5);
     host.duty.drift = Drift::unwatched;

@@ -11,7 +11,7 @@ using RunState = ListedVm::RunState;
 
 /// n1 runs web under a lease of four minutes.
 struct Node : GuardWorld {
-    explicit Node(const VmRecords& before = {}) : GuardWorld(before) {}
+    explicit Node(const VmRecords& before = {}) : GuardWorld(before) { duty.level = 5; }
 
     void start() {
         pass(3s);
@@ -101,6 +101,11 @@ TEST_CASE("pause: a guest runs on while no successor can start beside it") {
         node.lose_switch();
         node.is_armed = false;
     }
+    SUBCASE("the cluster is not upgraded yet") {
+        node.duty.level = 4;
+        node.start();
+        node.lose_switch();
+    }
     SUBCASE("only a power-off frees it") {
         node.when_isolated = wire::WhenIsolated::keep_running;
         node.start();
@@ -158,6 +163,30 @@ TEST_CASE("pause: one that takes effect after the renewal is undone too") {
     node.finish(VmAction::pause);
     node.pass(1s);
     CHECK(node.done == std::vector{VmAction::pause, VmAction::resume});
+}
+
+TEST_CASE("pause: a new guard undoes the late pause of the last one") {
+    Node node({{web, {1, RecordedState::paused_by_guard}}});
+    node.run_state = RunState::running;
+    node.lease_ends = node.clock + 3min;
+    node.is_renewed = false;
+    node.pass(1s);
+    node.run_state = RunState::paused;
+    node.is_renewed = true;
+    node.pass(1s);
+    CHECK(node.done == std::vector{VmAction::resume});
+}
+
+TEST_CASE("pause: a guest that migrates stands still too") {
+    Node node;
+    node.start();
+    node.holds = true;
+    node.goal = wire::VmGoal::leave;
+    node.pass(1s);
+    REQUIRE(node.was(VmAction::move));
+    node.lose_switch();
+    node.pass(7s);
+    CHECK(node.was(VmAction::pause));
 }
 
 TEST_CASE("pause: a new guard takes the lease that it finds for no renewal") {
