@@ -16,6 +16,7 @@ bool is_proposed(std::string_view key);
 /// The keys that are yes where no person is asked.
 std::set<std::string> assumed_keys();
 
+/// Without `mend_bonds`, which needs the paths that only the wizard gives a bond's legs.
 RecoveryPolicy default_recovery();
 
 }  // namespace inquest::config

@@ -58,6 +58,8 @@ void describe_upkeep(CLI::App& app, Command& command) {
     upgrade
         ->add_flag("--no-install", command.no_install, "restart into the version that is installed")
         ->excludes(files);
+    upgrade->add_flag("--dry-run", command.life.dry_run,
+                      "only name the settings that change, and what loses its failover");
     upgrade->add_flag("--all", command.all_nodes,
                       "each node in turn, by root's ssh; stops at the first trouble");
     upgrade->add_flag("--keep-vms", command.life.keep_vms,

@@ -43,7 +43,6 @@ class Upgrade {
     wire::Exit run() {
         if (const auto done = rehearse()) return *done;
         warn_of_findings(command_);
-        warn_of_unshared_disks(command_, before_);
         warn_of_degraded_peers();
         using Step = wire::Exit (Upgrade::*)();
         const std::array<std::pair<const char*, Step>, 6> steps{{
@@ -275,6 +274,8 @@ wire::Exit run_upgrade(const Command& command) {
         ledger(command).and_then([&](const Json&) { return ask<api::Status>(command); });
     if (!status) return refused(status.error());
     say_upgrade_notices(command);
+    warn_of_unshared_disks(command, *status);
+    if (command.life.dry_run) return wire::Exit::healthy;
     if (command.all_nodes) return upgrade_all_nodes(command, *status);
     // A lost ssh connection must not stop dpkg, or leave half of the daemons restarted.
     for (const int signal : {SIGHUP, SIGPIPE}) std::signal(signal, SIG_IGN);

@@ -28,6 +28,23 @@ std::vector<std::string> drop_missing_as_off(ClusterState& state) {
     return names;
 }
 
+/// Returns the settings that change. The values belong to level 5, whatever later defaults are.
+std::vector<std::string> turn_recovery_on(ClusterState& state) {
+    RecoveryPolicy policy = state.recovery.value_or(RecoveryPolicy{});
+    std::vector<std::string> settings;
+    if (policy.on_storage_loss == OnStorageLoss::report) {
+        policy.on_storage_loss = OnStorageLoss::recover;
+        settings.emplace_back("on_storage_loss = recover");
+    }
+    if (policy.on_network_loss == OnNetworkLoss::report) {
+        policy.on_network_loss = OnNetworkLoss::recover;
+        settings.emplace_back("on_network_loss = recover");
+    }
+    if (!std::exchange(policy.power_on, true)) settings.emplace_back("power_on = true");
+    state.recovery = std::move(policy);
+    return settings;
+}
+
 }  // namespace
 
 std::vector<std::string> renew_settings(ClusterState& state, Level level) {
@@ -37,16 +54,10 @@ std::vector<std::string> renew_settings(ClusterState& state, Level level) {
         changes.push_back("a power-off of " + listing(nodes) + " needs all outlets");
     if (const auto devices = drop_missing_as_off(state); !devices.empty())
         changes.push_back("missing_as_off is removed from " + listing(devices));
-    // A stored table is an administrator's choice. A new cluster rises from level 0, and its next
-    // entry sets the policy. The values belong to level 5, whatever later defaults are.
-    if (state.level > 0 && !state.recovery) {
-        state.recovery = RecoveryPolicy{.on_storage_loss = OnStorageLoss::recover,
-                                        .on_network_loss = OnNetworkLoss::recover,
-                                        .power_on = true};
-        changes.emplace_back(
-            "[recovery] takes the new defaults: VMs leave a host that has lost its storage or "
-            "uplink, and a fenced host is powered on");
-    }
+    // A new cluster rises from level 0, and its next entry sets the policy.
+    if (state.level == 0) return changes;
+    if (const auto keys = turn_recovery_on(state); !keys.empty())
+        changes.push_back("[recovery] takes the new defaults " + listing(keys));
     return changes;
 }
 

@@ -17,6 +17,8 @@ def test_it_refuses_and_continues(lab):
         install(lab, "n1", Path(lab.record().plan.binaries))
         apt = ("install", "/dev/stdin", f"{power.BIN_INSIDE}/apt-get")
         lab.must("n1", *apt, text="#!/bin/sh\necho 0 upgraded\n")
+        said = lab.must("n1", "inquest", "upgrade", "--no-install", "--dry-run")
+        expect(not said.out + said.err, f"a dry run has nothing to name, and does nothing: {said}")
         said = lab.must("n1", "inquest", "upgrade")
         expect("no newer version" in said.err and "[2/6]" not in said.err, f"it ends: {said}")
         lab.must("n1", *apt, text='#!/bin/sh\necho Inst inquest; [ "$2" != --yes ]\n')

@@ -1,6 +1,7 @@
 // What `inquest upgrade` says before it begins.
 #include "heartbeat/cli/commands/upgrade_notice.hpp"
 
+#include "heartbeat/config/defaults.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
 #include "heartbeat/watchdog/trust.hpp"
 #include "tests/unit/core/cluster/fence_states.hpp"
@@ -19,7 +20,7 @@ using test::plan;
 ClusterState cluster_with(const FenceTopology& levels) {
     ClusterState state = test::fenced_cluster().state;
     state.level = 4;
-    state.recovery = RecoveryPolicy{};
+    state.recovery = config::default_recovery();
     AgreedMember& member = *state.member(id(3));
     member.fence = levels;
     member.enforcement = Enforcement::on;

@@ -74,7 +74,7 @@ TEST_CASE("from level 5 on, no device takes a missing plug for off") {
     }
 }
 
-TEST_CASE("level 5 turns recovery on, unless a policy was chosen") {
+TEST_CASE("level 5 replaces the recovery defaults of 0.5, and keeps other values") {
     Told unset = stored_with(plan({}));
     Told chosen = unset;
     CHECK(event_says(unset, "[recovery] takes the new defaults"));
@@ -82,11 +82,14 @@ TEST_CASE("level 5 turns recovery on, unless a policy was chosen") {
     CHECK(unset.state.recovery == RecoveryPolicy{.on_storage_loss = OnStorageLoss::recover,
                                                  .on_network_loss = OnNetworkLoss::recover,
                                                  .power_on = true});
-    const RecoveryPolicy policy{.on_network_loss = OnNetworkLoss::migrate};
-    chosen.accept(RecoveryPolicySet{policy});
-    CHECK_FALSE(event_says(chosen, "[recovery]"));
+    chosen.accept(
+        RecoveryPolicySet{{.on_network_loss = OnNetworkLoss::migrate, .mend_bonds = true}});
+    CHECK(event_says(chosen, "defaults on_storage_loss = recover and power_on = true"));
     chosen.accept(level_5);
-    CHECK(chosen.state.recovery == policy);
+    CHECK(chosen.state.recovery == RecoveryPolicy{.on_storage_loss = OnStorageLoss::recover,
+                                                  .on_network_loss = OnNetworkLoss::migrate,
+                                                  .power_on = true,
+                                                  .mend_bonds = true});
 }
 
 }  // namespace
