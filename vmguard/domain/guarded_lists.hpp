@@ -28,7 +28,8 @@ bool is_intact(const GuardedLists& lists);
 /// creates the first when the lists are current, and an administrator may create the second.
 inline constexpr const char* caught_up_file = "caught-up";
 inline constexpr const char* override_file = "allow-starts";
-/// Has an empty file for each domain that the hook has held back, named by its uuid.
+/// Has a file for each domain that the hook has held back: its uuid names it, and it has the
+/// operation.
 inline constexpr const char* held_folder = "held";
 
 bool has_boot_hold_ended(const std::filesystem::path& run);

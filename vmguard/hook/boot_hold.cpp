@@ -44,19 +44,20 @@ bool may_write_shared_storage(const domain::Disk& disk) {
 
 }  // namespace
 
-bool holds_back(const char* name, const std::string& xml) {
+bool holds_back(const char* name, const std::string& operation, const std::string& xml) {
     const fs::path run = fs::path(vmguard::hook_socket).parent_path();
     if (domain::has_boot_hold_ended(run) || !is_member() ||
         std::ranges::none_of(domain::disks_of(xml), may_write_shared_storage))
         return false;
     std::error_code ignored;
     fs::create_directories(run / domain::held_folder, ignored);
-    const std::ofstream note(run / domain::held_folder / vmguard::uuid_in(xml));
+    const fs::path note = run / domain::held_folder / vmguard::uuid_in(xml);
+    if (operation != "migrate") std::ofstream(note) << operation;
     std::fprintf(stderr,
                  "inquest: %s must wait: it writes shared storage, and this node has not heard "
-                 "from its cluster since its boot; with autostart it starts then. If it runs on no "
-                 "other node, `touch %s` ends the wait for all VMs here\n",
-                 name, (run / domain::override_file).c_str());
+                 "from its cluster since its boot; a defined domain starts then, unless you remove "
+                 "%s. If it runs on no other node, `touch %s` ends the wait for all VMs here\n",
+                 name, note.c_str(), (run / domain::override_file).c_str());
     return true;
 }
 

@@ -48,7 +48,7 @@ std::string asked_of_any_release(const std::string& question, const std::string&
 int before_libvirt_start(const char* name, const char* operation, const std::string& xml) {
     using namespace inquest::vmguard;
     // This comes first, since inquestd may replace the lists and end the hold at any time.
-    if (!is_marked(xml) && holds_back(name, xml)) return 1;
+    if (!is_marked(xml) && holds_back(name, operation, xml)) return 1;
     const inquest::domain::GuardedLists lists{text_in(guarded_list), text_in(agreed_claims),
                                               text_in(list_checksums)};
     const auto found = text_in(found_claims);

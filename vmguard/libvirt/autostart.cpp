@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include <cstdlib>
+#include <fstream>
 #include <libvirt/virterror.h>
 #include <span>
 #include <string_view>
@@ -70,13 +71,16 @@ std::vector<std::string> retry_autostart(const Connection& connection) {
 /// The hook refuses a domain that was guarded meanwhile.
 std::vector<std::string> start_held(const Connection& connection,
                                     const std::filesystem::path& folder) {
-    const auto domains = all_domains(
-        connection, VIR_CONNECT_LIST_DOMAINS_INACTIVE | VIR_CONNECT_LIST_DOMAINS_AUTOSTART);
+    const auto domains = all_domains(connection, VIR_CONNECT_LIST_DOMAINS_INACTIVE);
     if (!domains) return {};
     std::vector<std::string> lines;
     std::error_code ignored;
     for (const Domain& domain : *domains) {
-        if (!std::filesystem::remove(folder / wire::uuid_text(uuid_of(domain.get())), ignored))
+        std::string operation;
+        std::ifstream(folder / wire::uuid_text(uuid_of(domain.get()))) >> operation;
+        // A boot would spoil memory that was to be restored from another file.
+        if (operation != "prepare" &&
+            (operation != "restore" || virDomainHasManagedSaveImage(domain.get(), 0) != 1))
             continue;
         const std::string name = virDomainGetName(domain.get());
         lines.push_back(autostart_line(virDomainCreate(domain.get()) == 0, "domain", name));

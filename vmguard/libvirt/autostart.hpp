@@ -17,7 +17,7 @@ namespace inquest::vmguard {
 /// last start has failed. Returns a line for the log for each.
 std::vector<std::string> retry_autostart(const Connection& connection);
 
-/// Starts the domains with autostart that the hook has held back and noted in `folder`. Removes the
+/// Starts the domains that the hook has held back and noted in `folder`. Removes the
 /// folder, unless libvirt does not answer.
 std::vector<std::string> start_held(const Connection& connection,
                                     const std::filesystem::path& folder);

@@ -14,7 +14,8 @@ domain::DiskTerms disk_terms(const wire::DesiredVm& vm, const wire::DesiredState
 
 domain::DiskTerms disk_terms(const LocalVm& vm) {
     domain::DiskTerms terms = vm.terms;
-    terms.is_home = terms.is_home || (is_ours(*vm.desired) && vm.is_active());
+    terms.is_home =
+        terms.is_home || (is_ours(*vm.desired) && vm.is_active() && !vm.actual->is_backup);
     return terms;
 }
 

@@ -223,6 +223,17 @@ bool Examinations::predicts_failure(const VmUuid& uuid) const {
     return found != records_.end() && std::ranges::any_of(found->second.faults, fails_a_start);
 }
 
+std::string Examinations::doubt_on_disks(const VmUuid& uuid) const {
+    const auto found = records_.find(uuid);
+    if (found == records_.end() || found->second.ended == Instant())
+        return "its disks have not been examined yet";
+    for (const wire::VmFault& fault : found->second.faults) {
+        if (fault.what == Fault::other_disk || fault.what == Fault::no_answer)
+            return "its disks here may not be the agreed ones: " + fault.about;
+    }
+    return "";
+}
+
 std::string_view Examinations::restart_reason(const VmUuid& uuid) const {
     const auto found = records_.find(uuid);
     if (found == records_.end()) return {};

@@ -45,6 +45,8 @@ class Examinations {
 
     /// Has the last examination found something that makes a start fail?
     bool predicts_failure(const VmUuid& uuid) const;
+    /// Empty once an examination has found the VM's agreed disks here.
+    std::string doubt_on_disks(const VmUuid& uuid) const;
     /// Why the VM cannot migrate live; empty: nothing is known against it.
     std::string_view restart_reason(const VmUuid& uuid) const;
     /// The longest wire::LockWait::wait of its disks; zero where none is known.

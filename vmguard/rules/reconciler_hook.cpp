@@ -117,6 +117,8 @@ std::optional<Error> Reconciler::admit_backup(LocalVm& vm, const Clocks& now) {
     if (desired.goal != wire::VmGoal::unowned && !desired.is_claimed)
         return Error{"it is not stopped: back it up in snapshot mode, or after inquest vm stop"};
     if (desired_->level < 5) return std::nullopt;
+    if (std::string doubt = examinations_.doubt_on_disks(vm.uuid); !doubt.empty())
+        return Error{std::move(doubt)};
     vm.backup_asked = now.now;
     const HostContext host = host_context(now);
     if (!desired.is_claimed || vm.is_desired_stale() || vm.is_ending(desired.ownership_index))

@@ -3,7 +3,7 @@
 namespace inquest {
 
 MemberId last_node_of(const ClusterState& state, const GuardedVm& vm) {
-    if (!vm.owner || has_failed_to_start(vm)) return vm.last_node;
+    if (!vm.owner || vm.is_claimed || has_failed_to_start(vm)) return vm.last_node;
     const AgreedMember* before = state.member(vm.last_node);
     const AgreedMember* owner = state.member(vm.owner->member);
     if (before == nullptr || owner == nullptr || vm.is_placed_by_hand) return vm.owner->member;

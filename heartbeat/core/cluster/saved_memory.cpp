@@ -20,13 +20,14 @@ bool is_saved_by_owner(const GuardedVm& vm) {
 
 }  // namespace
 
-/// An owner that has failed may have restored the guest without reporting it, and a crash can undo
-/// the removal of the image. A node that shuts down without a quorum cannot release its VMs.
+/// An owner that has only booted again is not lost. But if it has crashed after a request to start
+/// the VM, the guest may have run, and the crash may have undone the removal of the image.
 MemberId memory_node(const ClusterState& state, const GuardedVm& vm) {
     const AgreedMember* node = vm.saved_memory ? state.member(vm.saved_memory->member) : nullptr;
     if (node == nullptr || vm.saved_memory->is_lost) return no_member_id;
-    const bool has_failed =
-        vm.owner && is_owner_fenced(state, vm) && node->departure == Departure::none;
+    const bool has_failed = vm.owner && is_owner_fenced(state, vm) &&
+                            node->departure == Departure::none &&
+                            (node->condemnation || report_of_save(vm) == nullptr);
     return has_failed ? no_member_id : node->id;
 }
 

@@ -51,12 +51,12 @@ def await_hibernated(lab: Lab) -> None:
 def test_a_booted_node_holds_shared_domains_until_it_has_caught_up(lab: Lab) -> None:
     for guest in ("vm1", "vm2"):
         define(lab, "n3", guest)
-        must(lab, "n3", "autostart", guest)
+    must(lab, "n3", "autostart", "vm1")
     lab.kill("n3")
     start_guarded(lab, "n1", "vm1")
     cut_off(lab, "n3")
     lab.start("n3")
-    await_words(lab, "n3", "ls /run/inquest/held | wc -l", "2")
+    await_words(lab, "n3", "ls /run/inquest/held | wc -l", "1")
     refusal = virsh(lab, "n3", "start", "vm2")
     expect(refusal.code != 0 and "allow-starts" in refusal.err, f"it says why: {refusal}")
     lab.must("n3", "truncate", "-s", "1M", "/tmp/local.raw")
@@ -66,6 +66,7 @@ def test_a_booted_node_holds_shared_domains_until_it_has_caught_up(lab: Lab) -> 
     await_boot(lab, "vm2", 1)
     expect(hosts(lab, "vm1") == ["n1"], "the guarded VM has not started there")
 
+    must(lab, "n3", "autostart", "vm2")
     lab.kill("n3")
     cut_off(lab, "n3")
     lab.start("n3")

@@ -187,9 +187,13 @@ TEST_CASE("no crash: the backup of a stopped VM waits for its claim, which then 
     const auto asks = [&] {
         return !node.reconciler.answer({.operation = Operation::backup, .uuid = web}, node.now());
     };
+    node.faults = {{{wire::VmFault::What::other_disk, "a replica", web}}};
     node.say(Goal::unowned, 3, 1h);
-    node.settle();
+    node.wait(2s);
+    CHECK_FALSE(asks());
     CHECK(node.reconciler.status(node.now()).claims.empty());
+    node.faults->clear();
+    node.wait(15s);
     CHECK_FALSE(asks());
     CHECK(node.reconciler.status(node.now()).claims == std::vector{web});
     node.adjust = [](wire::DesiredVm& duty) { duty.is_claimed = true; };

@@ -44,15 +44,21 @@ TEST_CASE("saved memory: only --restart moves the VM") {
     CHECK(cluster.saved_on() == no_member_id);
 }
 
-TEST_CASE("saved memory: an owner that boots without a shutdown has lost it") {
+TEST_CASE("saved memory: it outlasts a boot of its owner, unless the guest may have run") {
     Hibernated cluster;
-    SUBCASE("a crash") {
+    SUBCASE("a power cut") {
+        cluster.boot();
+        CHECK(cluster.saved_on() == id(3));
+    }
+    SUBCASE("a crash after a request to start it") {
+        cluster.accept(VmTargetSet{uuid(1)});
         cluster.boot();
         CHECK(cluster.saved_on() == no_member_id);
         cluster.accept(given(1, 2, 2));
         CHECK_FALSE(cluster.vm(1).saved_memory);
     }
     SUBCASE("a shutdown without a release") {
+        cluster.accept(VmTargetSet{uuid(1)});
         cluster.told.state.member(id(3))->departure = Departure::presumed;
         cluster.boot();
         CHECK(cluster.saved_on() == id(3));
