@@ -150,6 +150,10 @@ std::optional<Error> Reconciler::admit(Entry& entry, const HookRequest& request,
         return Error{desired.owner + " owns it"};
     }
     if (continues_own_vm(entry.vm, host)) {
+        // The memory may be from an earlier boot, when the disks' names led elsewhere.
+        const bool restores = entry.vm.in<phase::Saved>() != nullptr && desired.has_memory;
+        std::string doubt = restores ? examinations_.doubt_on_disks(entry.vm.uuid) : "";
+        if (!doubt.empty()) return Error{std::move(doubt)};
         entry.vm.apply(event::Started{});
         entry.vm.changed = now.now;
         entry.vm.writes.mark_in_flight();

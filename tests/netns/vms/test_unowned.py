@@ -117,7 +117,7 @@ def test_a_hibernated_vm_keeps_its_memory(lab: Lab) -> None:
     lab.start("n1")
     await_ready(lab, "n1")
     await_hibernated(lab)
-    must(lab, "n1", "start", "vm1")
+    eventually(lambda: virsh(lab, "n1", "start", "vm1").code == 0, "virsh restores it")
     expect(ticks(lab, "vm1", 20), "it goes on")
     await_boot(lab, "vm1", 1)
     await_words(lab, "n2", "inquest events", "no longer hibernated")
