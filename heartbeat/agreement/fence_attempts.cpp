@@ -2,6 +2,7 @@
 
 #include "heartbeat/core/cluster/fence_planning.hpp"
 #include "heartbeat/core/cluster/fence_rules.hpp"
+#include "heartbeat/core/cluster/power_off_rules.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/ledger/membership.hpp"
 
@@ -100,6 +101,26 @@ bool may_be_booting(const FenceAttempts::Context& context, const AgreedMember& t
     if (replica.now >= after(replica.coordinator_since, self_report_grace)) return false;
     return replica.raft.heard(target.id) > replica.coordinator_since ||
            ledger::contains(context.proposals.fence_executors, target.id);
+}
+
+/// A node that falls silent during another node's power-off voids it. So a second power-off waits
+/// for the check of the first, unless that device is overdue.
+bool would_void_another(const ClusterState& state, const ClusterEntry& entry,
+                        const std::function<Duration(const FenceAttempt&)>& age) {
+    const auto* begun = std::get_if<FenceBegun>(&entry.body);
+    if (begun == nullptr ||
+        power_devices(state, state.member(begun->member)->fence.levels[begun->fence_level]).empty())
+        return false;
+    return std::ranges::any_of(state.members, [&](const AgreedMember& other) {
+        if (!other.condemnation || !needs_power_checks(*other.condemnation)) return false;
+        return std::ranges::any_of(other.condemnation->watches, [&](const PowerWatch& watch) {
+            const FenceDevice* device = state.device(watch.device);
+            return device != nullptr && std::ranges::count(watch.heard, begun->member) > 0 &&
+                   age(*other.condemnation->attempt) < fence_silence_limit +
+                                                           configured_waits(*device) +
+                                                           settling_time(state.timing);
+        });
+    });
 }
 
 }  // namespace
@@ -231,6 +252,8 @@ void FenceAttempts::advance(const Context& context, const AwaitsAcquittal& await
         if (!entry) continue;
         const bool is_automatic =
             condemnation.requested_by.empty() || condemnation.cause == Cause::lost_storage;
+        const auto age = [&](const FenceAttempt& one) { return known_for(one.index, step.now()); };
+        if (would_void_another(replica.state, *entry, age)) continue;
         if (is_automatic && may_be_booting(context, *target)) continue;
         if (is_automatic && awaits_acquittal(target->id, waits)) continue;
         if (step.propose(*entry) == Blocker::none) context.orders.on_attempt_proposed(replica);

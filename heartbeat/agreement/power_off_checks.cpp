@@ -15,7 +15,7 @@ std::optional<ContradictionEnded> ended_doubt(const Replica& replica, const Agre
         return ledger::contains(replica.reachability.heard_by_any, id);
     };
     for (const Contradiction& known : member.contradictions) {
-        if (known.evidence == Contradiction::Evidence::other_silent &&
+        if (known.evidence == Contradiction::Evidence::other_silent && !known.silenced.empty() &&
             std::ranges::all_of(known.silenced, is_heard))
             return ContradictionEnded{member.id, known.device, known.index};
     }
@@ -32,6 +32,10 @@ std::optional<PowerOffChecked> PowerOffChecks::due(const Replica& replica,
     if (std::exchange(clocks.power_index, current.power_index) != current.power_index)
         clocks.since = now;
     if (ledger::contains(heard, member.id)) clocks.silent_since = now;
+    // Another incarnation is heard. A new kernel ends the condemnation; the old one is not off.
+    if (!ledger::contains(heard, member.id) &&
+        ledger::contains(replica.reachability.heard, member.id))
+        clocks.since = now;
     const Instant checked_at = after(clocks.since, power_check_wait(replica.state.timing));
     if (!current.watches.empty() && now < checked_at) next_ = std::min(next_, checked_at);
     const Duration silence = now - clocks.silent_since;
@@ -43,7 +47,9 @@ std::optional<PowerOffChecked> PowerOffChecks::due(const Replica& replica,
 void PowerOffChecks::poll(Step& step) {
     const Replica& replica = step.replica();
     const Instant now = step.now();
-    const bool has_watched = now - std::exchange(polled_, now) <= replica.state.timing.path_limit;
+    const Duration gap = now - std::exchange(polled_, now);
+    const bool stood_still =
+        gap > replica.state.timing.path_limit + 2 * replica.settings.poll_interval();
     next_ = never;
     if (!replica.coordinates() || !replica.has_applied_own_term()) return clocks_.clear();
     if (replica.state.level < 5) return;
@@ -58,7 +64,11 @@ void PowerOffChecks::poll(Step& step) {
         const auto known = clocks_.find(current.index);
         Clocks& clocks = running[current.index] =
             known != clocks_.end() ? known->second : Clocks{0, now, now - earlier};
-        if (!has_watched || !has_verdicts) clocks.since = now;
+        if (stood_still) clocks.since = now;
+        if (!has_verdicts) {
+            clocks.since = std::min(after(clocks.since, gap), now);
+            continue;
+        }
         if (auto checked = due(replica, member, clocks)) entries.emplace_back(std::move(*checked));
     }
     clocks_ = std::move(running);

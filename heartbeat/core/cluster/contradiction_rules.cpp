@@ -39,8 +39,17 @@ bool is_evidence_current(const AgreedMember& member, const std::string& device,
     return false;
 }
 
-bool switch_same_machine(const FenceDevice& a, const FenceDevice& b, MemberId member) {
-    return outlet_of(a, member) == outlet_of(b, member);
+/// A doubt that names no member does not end by itself.
+bool is_doubt(const Contradiction& known) {
+    return known.evidence == Contradiction::Evidence::other_silent && !known.silenced.empty();
+}
+
+void widen_doubt(Contradiction& known, const std::vector<MemberId>& silenced) {
+    if (silenced.empty()) known.silenced.clear();
+    for (const MemberId member : silenced) {
+        if (std::ranges::count(known.silenced, member) == 0) known.silenced.push_back(member);
+    }
+    keep_newest(known.silenced, members_max);
 }
 
 }  // namespace
@@ -127,6 +136,12 @@ bool add_contradiction(const ClusterState& state, AgreedMember& member,
     Contradiction* known = find_in(member.contradictions, [&](const Contradiction& one) {
         return one.device == found.device;
     });
+    if (known != nullptr && !known->is_repaired && is_doubt(*known) &&
+        evidence == known->evidence) {
+        widen_doubt(*known, found.silenced);
+        known->index = state.index;
+        return true;
+    }
     if (known != nullptr && !known->is_repaired && !outweighs(evidence, known->evidence))
         return false;
     if (state.device(found.device) == nullptr) return false;
@@ -180,9 +195,8 @@ EntryRefusal end_contradiction(ClusterState& state, const ContradictionEnded& en
     if (member == nullptr) return EntryRefusal::no_member;
     const Contradiction* known = contradiction_of(*member, ended.device);
     if (known == nullptr) return EntryRefusal::already;
-    const bool is_doubt = known->evidence == Contradiction::Evidence::other_silent;
     if (known->index != ended.index ||
-        (!is_doubt && !awaits_on(state, *member, *known, ended.reported)))
+        (!is_doubt(*known) && !awaits_on(state, *member, *known, ended.reported)))
         return EntryRefusal::contradicted;
     // The result of an order that went to the other machine must find the contradiction.
     if (member->condemnation && awaits_device(*member->condemnation))
@@ -190,6 +204,7 @@ EntryRefusal end_contradiction(ClusterState& state, const ContradictionEnded& en
     if (ended.reported != BmcIdentity{} && ended.reported == member->bmc)
         member->confirmed_bmc = {};
     forget_former(state, member->id, ended.device);
+    if (is_doubt(*known) && !known->is_repaired) keep_ended_doubt(state, member->id, *known);
     std::erase_if(member->contradictions,
                   [&](const Contradiction& one) { return one.device == ended.device; });
     return EntryRefusal::none;
@@ -197,7 +212,7 @@ EntryRefusal end_contradiction(ClusterState& state, const ContradictionEnded& en
 
 void follow_device_change(ClusterState& state, const FenceDevice& before, const FenceDevice& now) {
     for (AgreedMember& member : state.members) {
-        const bool is_same = switch_same_machine(before, now, member.id);
+        const bool is_same = switch_same_machine(state, before, now, member.id);
         for (Contradiction& one : member.contradictions) {
             if (one.device != now.name || is_same) continue;
             one.is_repaired = true;
@@ -217,7 +232,7 @@ void inherit_contradictions(ClusterState& state, const FenceDevice& added) {
         const Contradiction* known = find_in(member.contradictions, [&](const Contradiction& one) {
             const FenceDevice* device = state.device(one.device);
             return device != nullptr && one.device != added.name &&
-                   switch_same_machine(*device, added, member.id);
+                   switch_same_machine(state, *device, added, member.id);
         });
         if (known == nullptr || contradiction_of(member, added.name) != nullptr) continue;
         Contradiction inherited = *known;

@@ -17,8 +17,8 @@ std::string contradiction_cause(const AgreedMember& member, const Contradiction&
         case Contradiction::Evidence::false_fence:
             return fmt::format("it has confirmed a power-off, and {} kept running", member.name);
         case Contradiction::Evidence::other_silent:
-            return fmt::format("another node fell silent when it was to switch {} off",
-                               member.name);
+            return fmt::format("another node fell silent {}when it was to switch {} off",
+                               known.silenced.empty() ? "twice " : "", member.name);
     }
     return "";
 }
@@ -29,11 +29,11 @@ std::string contradiction_remedy(const AgreedMember& member, const Contradiction
             "that follows by itself when {0} is heard. If it is lost and its VMs wait, switch it "
             "off by hand, and run `inquest confirm-off {0}`",
             member.name);
-    if (known.evidence == Contradiction::Evidence::other_silent)
+    if (known.evidence == Contradiction::Evidence::other_silent && !known.silenced.empty())
         return fmt::format(
             "check that it switches {0}, and no other node. It counts again when that node is "
-            "heard, or after `inquest fence confirm {0}`. If the VMs of {0} wait, switch it off "
-            "by hand, and run `inquest confirm-off {0}`",
+            "heard, or once {0} runs and you have run `inquest fence confirm {0}`. If the VMs of "
+            "{0} wait, switch it off by hand, and run `inquest confirm-off {0}`",
             member.name);
     return fmt::format(
         "correct its address or plug, with `inquest setup` on {0} or `inquest config push`. If you "

@@ -5,19 +5,59 @@
 #include "heartbeat/core/cluster/lists.hpp"
 #include "heartbeat/core/cluster/storage_cover.hpp"
 #include "heartbeat/core/settings/digest.hpp"
+#include "heartbeat/core/settings/ipmi_agent.hpp"
 
 #include <algorithm>
 
 namespace inquest {
 namespace {
 
+using Options = std::vector<std::string>;
+
 /// The options of the login and the timing choose no machine.
-bool chooses_machine(const std::string& option) {
+Options without_login(const FenceDevice& device) {
     constexpr std::string_view others[] = {"auth",     "cipher",   "delay",      "lanplus",
                                            "login",    "method",   "power_wait", "privlvl",
                                            "retry_on", "username", "verbose"};
-    return !option.ends_with("timeout") && !option.starts_with("ssl") &&
-           std::ranges::count(others, option) == 0;
+    Options all;
+    for (const auto& [name, value] : device.options) {
+        if (!name.ends_with("timeout") && !name.starts_with("ssl") &&
+            std::ranges::count(others, name) == 0)
+            all.push_back(name + "=" + value);
+    }
+    return all;
+}
+
+/// Under their usual names. An agent without `ip` may take its address from any option.
+Options address_of(const FenceDevice& device) {
+    constexpr std::string_view addressing[] = {"ip",     "ipport", "managed",    "plug",
+                                               "switch", "target", "systems_uri"};
+    constexpr std::string_view standard_ports[] = {"22", "23", "80", "161", "443", "623"};
+    Options all;
+    for (auto [name, value] : device.options) {
+        std::ranges::replace(name, '-', '_');
+        name = name == "ipaddr" ? "ip" : name == "port" ? "plug" : name;
+        const bool is_default = name == "ipport" && std::ranges::count(standard_ports, value) > 0;
+        if (std::ranges::count(addressing, name) > 0 && !is_default)
+            all.push_back(name.append("=").append(value));
+    }
+    std::ranges::sort(all);
+    const auto is_ip = [](const std::string& option) { return option.starts_with("ip="); };
+    const bool is_known = is_ipmi_agent(device.agent) || std::ranges::any_of(all, is_ip);
+    return is_known ? all : without_login(device);
+}
+
+/// It is stored, so it must never change.
+std::uint64_t outlet_of(const FenceDevice& device, MemberId member) {
+    std::string text = is_ipmi_agent(device.agent) ? "ipmi" : device.agent;
+    for (const std::string& option : address_of(device)) text.append("\n").append(option);
+    text += "\n";
+    for (const std::string_view plug : plug_words(device, member)) text.append(" ").append(plug);
+    return digest_of(text);
+}
+
+bool is_ended_doubt(const Contradiction& known) {
+    return known.evidence == Contradiction::Evidence::other_silent && known.is_repaired;
 }
 
 bool is_about(const ClusterState& state, const FormerContradiction& former, MemberId member,
@@ -40,7 +80,7 @@ void keep(ClusterState& state, MemberId member, const FenceDevice& device,
 /// A contradiction that awaits only an "on" gives way to one that still needs its repair.
 void restore(const ClusterState& state, AgreedMember& member, const FenceDevice& device) {
     for (const FormerContradiction& former : state.former_contradictions) {
-        if (!is_about(state, former, member.id, device)) continue;
+        if (!is_about(state, former, member.id, device) || is_ended_doubt(former.known)) continue;
         const Contradiction* known = contradiction_of(member, device.name);
         if (known != nullptr && (!known->is_repaired || former.known.is_repaired)) continue;
         std::erase_if(member.contradictions,
@@ -54,13 +94,11 @@ void restore(const ClusterState& state, AgreedMember& member, const FenceDevice&
 
 }  // namespace
 
-std::uint64_t outlet_of(const FenceDevice& device, MemberId member) {
-    std::string text = device.agent + "\n";
-    for (const FenceOption& option : device.options) {
-        if (chooses_machine(option.name)) text += option.name + "=" + option.value + "\n";
-    }
-    for (const std::string_view plug : plug_words(device, member)) text.append(" ").append(plug);
-    return digest_of(text);
+bool switch_same_machine(const ClusterState& state, const FenceDevice& a, const FenceDevice& b,
+                         MemberId member) {
+    if (state.level >= 5) return outlet_of(a, member) == outlet_of(b, member);
+    return a.agent == b.agent && without_login(a) == without_login(b) &&
+           plug_words(a, member) == plug_words(b, member);
 }
 
 void keep_contradictions(ClusterState& state, const FenceDevice& device, const FenceDevice* next) {
@@ -93,6 +131,21 @@ void forget_former(ClusterState& state, MemberId member, const std::string& devi
     if (known == nullptr) return;
     std::erase_if(state.former_contradictions, [&](const FormerContradiction& former) {
         return is_about(state, former, member, *known);
+    });
+}
+
+void keep_ended_doubt(ClusterState& state, MemberId member, Contradiction known) {
+    known.is_repaired = true;
+    if (const FenceDevice* device = state.device(known.device)) keep(state, member, *device, known);
+}
+
+bool has_silenced_before(const ClusterState& state, const AgreedMember& member,
+                         const std::string& device, const std::vector<MemberId>& silenced) {
+    return std::ranges::any_of(state.former_contradictions, [&](const FormerContradiction& former) {
+        const Contradiction& known = former.known;
+        return former.member == member.id && known.device == device && is_ended_doubt(known) &&
+               known.index > member.condemnation->index &&
+               std::ranges::find_first_of(silenced, known.silenced) != silenced.end();
     });
 }
 

@@ -7,14 +7,14 @@
 
 #include "heartbeat/core/cluster/cluster_state.hpp"
 
-#include <cstdint>
 #include <string>
+#include <vector>
 
 namespace inquest {
 
-/// A digest of all that chooses the machine which the device switches for that member. It is
-/// stored, so it must never change.
-std::uint64_t outlet_of(const FenceDevice& device, MemberId member);
+/// True unless the two differ in their agent, their address or that member's plug.
+bool switch_same_machine(const ClusterState& state, const FenceDevice& a, const FenceDevice& b,
+                         MemberId member);
 
 /// Before the device is replaced by `next`, or dropped.
 void keep_contradictions(ClusterState& state, const FenceDevice& device, const FenceDevice* next);
@@ -24,5 +24,11 @@ void keep_contradictions(ClusterState& state, const AgreedMember& member);
 void restore_contradictions(ClusterState& state);
 /// The device is confirmed for that member, or trusted again.
 void forget_former(ClusterState& state, MemberId member, const std::string& device);
+
+/// The members that fell silent at the device's order are heard again.
+void keep_ended_doubt(ClusterState& state, MemberId member, Contradiction known);
+/// True if one of them has done so before, in the member's present condemnation.
+bool has_silenced_before(const ClusterState& state, const AgreedMember& member,
+                         const std::string& device, const std::vector<MemberId>& silenced);
 
 }  // namespace inquest

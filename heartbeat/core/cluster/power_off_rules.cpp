@@ -5,6 +5,7 @@
 #include "heartbeat/core/cluster/contradiction_text.hpp"
 #include "heartbeat/core/cluster/fence_planning.hpp"
 #include "heartbeat/core/cluster/fence_rules.hpp"
+#include "heartbeat/core/cluster/former_contradictions.hpp"
 #include "heartbeat/core/cluster/lists.hpp"
 #include "heartbeat/core/cluster/storage_cover.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
@@ -21,12 +22,16 @@ bool is_power_task(const FenceTask& task) {
     return task.method.kind == FenceMethod::Kind::device && task.proves == FenceProof::power;
 }
 
-bool is_awaited(const Condemnation& condemnation, const std::string& device) {
+bool has_task(const Condemnation& condemnation, const std::string& device, FenceStatus result) {
     return std::ranges::any_of(attempts_of(condemnation), [&](const FenceAttempt* attempt) {
         return std::ranges::any_of(attempt->tasks, [&](const FenceTask& task) {
-            return awaits_device(task) && task.method.device == device;
+            return task.result == result && task.method.device == device;
         });
     });
+}
+
+bool is_awaited(const Condemnation& condemnation, const std::string& device) {
+    return has_task(condemnation, device, FenceStatus::awaited);
 }
 
 bool cuts_any_vm(const ClusterState& state, const AgreedMember& member, const FenceLevel& level) {
@@ -59,11 +64,14 @@ void judge_watches(const ClusterState& state, AgreedMember& member,
     for (const PowerWatch& watch : current.watches) {
         std::vector<MemberId> silenced = watch.heard;
         std::erase_if(silenced, [&](MemberId id) { return std::ranges::count(heard, id) > 0; });
+        // Twice is no coincidence, and a third order would switch that member off again.
+        const bool lasts = has_task(current, watch.device, FenceStatus::done) &&
+                           has_silenced_before(state, member, watch.device, silenced);
         if (!silenced.empty())
             contradict_device(state, member,
                               {.device = watch.device,
                                .evidence = Contradiction::Evidence::other_silent,
-                               .silenced = silenced});
+                               .silenced = lasts ? std::vector<MemberId>{} : silenced});
     }
     std::erase_if(current.watches,
                   [&](const PowerWatch& watch) { return !is_awaited(current, watch.device); });

@@ -2,6 +2,7 @@
 
 #include "heartbeat/core/cluster/attempts.hpp"
 #include "heartbeat/core/cluster/cluster_rules.hpp"
+#include "heartbeat/core/cluster/contradiction_rules.hpp"
 #include "heartbeat/wire/bus/cluster_codec.hpp"
 #include "tests/sim/world/guard.hpp"
 #include "tests/sim/world/world.hpp"
@@ -128,13 +129,24 @@ bool OwnerOracle::is_lie_unavoidable(const World& world, const AgreedMember& mem
     if (state_.level < 5) return true;
     const std::size_t place = world.place(member.id).value();
     const auto silence = silence_.find(member.id);
-    const bool has_identity = world.fences().identity(place) != BmcIdentity{};
-    const bool is_reason = member.condemnation->cause == Cause::power_off && !has_identity;
+    const std::vector<std::string> devices = devices_that_switched_off(*member.condemnation);
+    const auto lies = [&](const std::string& device) { return world.fences().lies(place, device); };
+    const auto is_identified = [&](const std::string& device) {
+        return identified_.contains({member.condemnation->index, device});
+    };
+    const bool is_reason = member.condemnation->cause == Cause::power_off &&
+                           !std::ranges::all_of(devices, is_identified);
     const Duration owed = is_reason ? state_.timing.condemn_after : state_.timing.path_limit;
     return silence != silence_.end() && silence->second >= owed * 9 / 10 &&
-           std::ranges::any_of(state_.devices, [&](const FenceDevice& device) {
-               return device.proves == FenceProof::power && world.fences().lies(place, device.name);
-           });
+           std::ranges::any_of(devices, lies);
+}
+
+/// The world gives each machine an identity of its own.
+void OwnerOracle::take_identity(const World& world, const FenceResultRecorded& answered) {
+    const BmcIdentity own = world.fences().identity(world.place(answered.member).value());
+    const std::pair key{answered.condemnation, find_task(state_, answered)->method.device};
+    identified_.erase(key);
+    if (own != BmcIdentity{} && answered.identity == own) identified_.insert(key);
 }
 
 /// Each entry as the first member tells of it.
@@ -176,8 +188,10 @@ void OwnerOracle::take_proofs(const World& world, const ClusterState& before,
         if (is_same_machine && member->boot_tag != begun->boot_tag)
             proofs_.push_back({begun->member, Incarnation(begun->incarnation.value - 1), 0});
     }
-    if (const auto* answered = std::get_if<FenceResultRecorded>(&entry.body))
+    if (const auto* answered = std::get_if<FenceResultRecorded>(&entry.body)) {
+        take_identity(world, *answered);
         take_cut(world, *answered);
+    }
     const std::uint64_t condemnation = proven_by(entry, state_);
     const AgreedMember* member = condemnation == 0 ? nullptr : proven(state_, condemnation);
     if (member == nullptr) return;

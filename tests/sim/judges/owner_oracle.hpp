@@ -12,6 +12,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -44,6 +45,7 @@ class OwnerOracle : public Watcher {
     bool is_lie_unavoidable(const World& world, const AgreedMember& member) const;
     void take_proofs(const World& world, const ClusterState& before, const ClusterEntry& entry);
     void judge_owners(const World& world, const ClusterState& before, const ClusterEntry& entry);
+    void take_identity(const World& world, const FenceResultRecorded& answered);
     void take_cut(const World& world, const FenceResultRecorded& answered);
     void judge_co_owner(const World& world, const GuardedVm& vm, const ClusterEntry& entry);
     bool is_proven(const GuardedVm& vm, const VmOwner& owner) const;
@@ -56,6 +58,8 @@ class OwnerOracle : public Watcher {
     std::map<std::pair<std::size_t, MemberId>, Moment> last_heard_;  ///< by listener and sender
     /// Of each member, at the coordinator that last wrote an entry about its power-off.
     std::map<MemberId, Duration> silence_;
+    /// The devices whose last answer in that condemnation has shown the machine's identity.
+    std::set<std::pair<std::uint64_t, std::string>> identified_;
     std::vector<MemberId> lied_about_;  ///< somebody has said that it is off, and it was on
     std::vector<Violation> violations_;
     std::vector<Violation> breaches_;

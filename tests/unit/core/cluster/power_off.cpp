@@ -107,6 +107,26 @@ TEST_CASE("power-off: another node that falls silent voids it, until that node i
     CHECK(cluster.receipt() == Receipt::power_off);
 }
 
+TEST_CASE("power-off: a node that falls silent at two orders contradicts the device for good") {
+    Cluster cluster(plan({"bmc-n3"}));
+    for (const char* outcome : {"accepted", "contradicted"}) {
+        cluster.order();
+        cluster.says_off();
+        cluster.check(1s, {id(1)});
+        const std::uint64_t index = cluster.target().contradictions.at(0).index;
+        CHECK(cluster.tell(ContradictionEnded{id(3), "bmc-n3", index}) == outcome);
+    }
+}
+
+TEST_CASE("power-off: a doubt waits for every node that has fallen silent") {
+    Cluster cluster(plan({"bmc-n3"}));
+    cluster.order();
+    cluster.accept(IncarnationBegun{id(2), Incarnation(5), 50U});
+    cluster.says_off();
+    cluster.check(1s, {id(2)});
+    CHECK(cluster.target().contradictions.at(0).silenced == std::vector{id(2), id(1)});
+}
+
 TEST_CASE("power-off: another node's new boot shows that it was silent") {
     Cluster cluster(plan({"bmc-n3"}));
     cluster.order();
@@ -189,6 +209,12 @@ TEST_CASE("former contradictions: they return with the outlet, until a person co
         return cluster.tell(ContradictionEnded{id(3), "bmc-n3", index});
     };
     SUBCASE("dropped") { take_out_and_back(); }
+    SUBCASE("with other options, and the same address") {
+        FenceDevice same = bmc(3);
+        same.agent = "fence_idrac";
+        same.options = {{"inet4_only", "1"}, {"ipaddr", "192.0.2.103"}, {"ipport", "623"}};
+        cluster.accept(FenceDeviceSet{same});
+    }
     SUBCASE("corrected, and changed back") {
         FenceDevice corrected = bmc(4);
         corrected.name = "bmc-n3";
