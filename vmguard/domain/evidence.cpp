@@ -15,12 +15,12 @@ bool has(const Answers& answers, std::uint64_t answer) {
 }
 
 std::uint64_t node_answer(const std::string& node) { return digest_of("node " + node); }
-std::uint64_t share_answer(const FoundDisk& disk) { return digest_of("share " + disk.share); }
+std::uint64_t anchor_answer(const FoundDisk& disk) { return digest_of("anchor " + disk.anchor); }
 
 Answers answers_to_keep(const FoundDisk& disk, const std::string& node) {
     Answers answers = disk.answers;
     if (disk.reach == Reach::local) answers.push_back(node_answer(node));
-    if (!disk.share.empty()) answers.push_back(share_answer(disk));
+    if (!disk.anchor.empty()) answers.push_back(anchor_answer(disk));
     return answers;
 }
 
@@ -34,8 +34,9 @@ bool matches(const FoundDisk& disk, const Answers& agreed, const DiskTerms& term
 Answers renewed(const FoundDisk& disk, const DiskTerms& terms) {
     const Answers agreed = terms.answers(disk.subject);
     if (agreed.empty()) return answers_to_keep(disk, terms.node);
-    const bool is_same = matches(disk, agreed, terms) || has(agreed, share_answer(disk));
-    const bool is_new = !disk.answers.empty() && !has(agreed, disk.answers.front());
+    const bool is_same = matches(disk, agreed, terms) || has(agreed, anchor_answer(disk));
+    const bool is_new = (!disk.answers.empty() && !has(agreed, disk.answers.front())) ||
+                        (!disk.anchor.empty() && !has(agreed, anchor_answer(disk)));
     return is_same && is_new ? answers_to_keep(disk, terms.node) : agreed;
 }
 

@@ -27,12 +27,12 @@ struct FoundDisk {
     std::string subject;  ///< the same on all nodes; the files of one folder have one subject
     Reach reach = Reach::absent;
     std::vector<std::uint64_t> answers{};  ///< digests, the best first
-    /// The name of a share whose answer can change. It lets the VM's owner renew that answer.
-    std::string share{};
+    /// What stays when its answer changes: the name of a share whose mark was deleted, or the inode
+    /// of a base image that a block job has written. It lets the VM's owner renew the answer.
+    std::string anchor{};
     /// The ledger knows it by other means, so it passes while its subject has no evidence.
     bool is_vouched = false;
-    /// The running guest uses whatever its node has now: the content of a base image after a block
-    /// commit, or the folder to which the guard saves the firmware state.
+    /// The guard saves firmware state to whichever folder its node has now.
     bool follows_owner = false;
     Defect defect{};  ///< why it is unknown; or the words for it, if it is not the agreed one
 };

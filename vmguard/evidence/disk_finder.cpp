@@ -69,11 +69,12 @@ FoundDisk DiskFinder::base(const Source& source) {
             !fs::is_regular_file(path, ignored))
             return found;
     }
-    if (::access(path.c_str(), F_OK) != 0 && errno == ENOENT) return {path, copy.subject};
+    struct stat file {};
+    if (::stat(path.c_str(), &file) != 0 && errno == ENOENT) return {path, copy.subject};
     const auto digest = content_digest(path, patience_);
     if (!digest) return unknown(copy, path + " " + digest.error(), "wait, or check its storage");
     copy.answers = {*digest};
-    copy.follows_owner = true;
+    copy.anchor = std::to_string(file.st_ino);
     return copy;
 }
 
@@ -139,8 +140,8 @@ FoundDisk DiskFinder::folder(const std::string& subject, const fs::path& path) c
         }
         case Share::Kind::nameless: {
             found.reach = Reach::shared;
-            found.share = share.source + share.place;
-            exchange_marks(found, real, found.share);
+            found.anchor = share.source + share.place;
+            exchange_marks(found, real, found.anchor);
             break;
         }
     }

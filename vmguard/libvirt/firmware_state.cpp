@@ -110,7 +110,7 @@ std::string FirmwareState::missing() const {
     return fmt::format("{}", fmt::join(names, " and "));
 }
 
-/// The node where the VM ran last needs no copy, and may begin with new state.
+/// The node where the VM ran last needs the agreed folder, but no copy in it.
 domain::FoundDisk FirmwareState::found(const Part& part, evidence::DiskFinder& finder,
                                        const domain::DiskTerms& terms) const {
     using Reach = domain::FoundDisk::Reach;
@@ -121,9 +121,9 @@ domain::FoundDisk FirmwareState::found(const Part& part, evidence::DiskFinder& f
                        fmt::format("mount shared storage at {} on each node", shared_.string())}};
     std::error_code ignored;
     const bool has_copy = fs::exists(part.copy, ignored);
-    const bool is_first_evidence =
-        terms.answers(subject_of(part.what)).empty() && fs::exists(part.own, ignored);
-    if (!has_copy && terms.is_home && !is_first_evidence) return {};
+    const bool has_state =
+        has_copy || fs::exists(part.own, ignored) || !terms.answers(subject_of(part.what)).empty();
+    if (!has_state && terms.is_home) return {};
     if (!has_copy && !terms.is_home)
         return {
             .reach = Reach::shared,

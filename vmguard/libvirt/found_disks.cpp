@@ -22,7 +22,7 @@ bool is_known_otherwise(const FoundDisk& found, const Source& source, const Doma
     if (!vm.terms.answers(found.subject).empty()) return false;
     const domain::Identity identity = storage::identify(source);
     const bool is_on_agreed_share =
-        found.reach == FoundDisk::Reach::shared && found.share.empty() &&
+        found.reach == FoundDisk::Reach::shared && found.anchor.empty() &&
         std::ranges::count(vm.agreed, digest_of(identity.storage), &AgreedDisk::storage) > 0;
     return domain::is_agreed(identity, vm.agreed) ||
            (is_on_agreed_share && vm.terms.evidence.empty());

@@ -79,18 +79,29 @@ TEST_CASE("evidence: a mount that changes below a running VM changes nothing") {
         CHECK(renewed_evidence({now}, terms) == terms.evidence);
 }
 
-TEST_CASE("evidence: a base image that a block job has changed outdates the other copies") {
+TEST_CASE("evidence: a base image changes by a block job, and not by a new file of its name") {
     FoundDisk before = found(Reach::copied, {1}), after = found(Reach::copied, {2});
-    after.follows_owner = true;
+    before.anchor = after.anchor = "12";
     const DiskTerms terms = at_home(on("n1", before));
     CHECK(renewed_evidence({after}, terms) == on("n1", after).evidence);
-    // An owner that has lost a storage knows too little.
+    after.anchor = "13";
+    CHECK(renewed_evidence({after}, terms) == terms.evidence);
+    // The next owner has the same content under another inode.
+    before.anchor = "14";
+    CHECK(renewed_evidence({before}, terms) == on("n2", before).evidence);
+}
+
+TEST_CASE("evidence: the folder of the firmware copies follows an owner that has its disks") {
+    FoundDisk after = found(Reach::shared, {2});
+    after.follows_owner = true;
+    const DiskTerms terms = at_home(on("n1", found(Reach::shared, {1})));
+    CHECK(renewed_evidence({after}, terms) == on("n1", after).evidence);
     CHECK(renewed_evidence({after, {"/nas/b", "/nas/b"}}, terms) == terms.evidence);
 }
 
 TEST_CASE("evidence: the owner renews a mark that was deleted") {
     FoundDisk before = found(Reach::shared, {1}), after = found(Reach::shared, {2});
-    before.share = after.share = "fuse:nas/";
+    before.anchor = after.anchor = "fuse:nas/";
     CHECK_FALSE(is_agreed(after, on("n2", before)));
     CHECK(renewed_evidence({after}, at_home(on("n1", before))) == on("n1", after).evidence);
 }
