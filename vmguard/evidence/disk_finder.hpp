@@ -14,9 +14,10 @@
 
 namespace inquest::evidence {
 
-/// How long to wait for the content of a base image. An examination comes again.
+/// How long to wait for the content of a base image. An examination comes again, and so does a
+/// start, which must not outlast its permit.
 inline constexpr Duration examination_patience = std::chrono::milliseconds(500);
-inline constexpr Duration start_patience = std::chrono::minutes(10);
+inline constexpr Duration start_patience = std::chrono::seconds(30);
 
 class DiskFinder {
  public:
