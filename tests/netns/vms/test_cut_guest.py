@@ -1,4 +1,4 @@
-"""A guest that has lost its storage and its cluster stands still, and survives a switch's reboot."""
+"""A guest that has lost its storage and its cluster stands still, and survives a switch reboot."""
 
 from __future__ import annotations
 
