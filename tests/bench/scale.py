@@ -56,17 +56,19 @@ def guard_at(lab: Lab, node: str, pause: float) -> Guard:
 
 def guard_many(lab: Lab, count: int) -> None:
     """The requests of `inquest vm guard` and `inquest vm start`, without a process for each."""
-    guard = guard_at(lab, "n1", math.inf)
+    guard, *others = (guard_at(lab, node, math.inf) for node in ("n1", "n2", "n3"))
     asking = Asking(lab, "n1")
     names = [f"vm-{number:04}" for number in range(count)]
     guard.domains = {name: Domain(DEFINITION.format(name, DEVICES)) for name in names}
     for name in names:
         wait_until(lambda: asking.ask("domain", vm=name).get("whole"), 30, f"{name} is read", 0.001)
+        wait_until(lambda: not asking.ask("domain", vm=name).get("may_run_on"), 30, "all report")
         while asking.agree({**GUARD, "vm": name}).get("more"):
             continue
     for name in names:
         asking.agree({"kind": "vm-want", "vm": name, "running": True, "node": ""})
-    guard.die()
+    for one in (guard, *others):
+        one.die()
 
 
 def many_vms(results: Results, binaries: str) -> None:

@@ -126,7 +126,8 @@ def make_owner(lab: Lab, node: str) -> None:
     eventually(lambda: status(lab, node), f"inquestd of {node} answers")
     guard = guard_of(lab, node)
     name = f"vm-{node}"
-    guard.domains[name] = Domain(f"<domain><name>{name}</name></domain>")
+    # The other nodes have no guard that could confirm that a stopped VM does not run there.
+    guard.domains[name] = Domain(f"<domain><name>{name}</name></domain>", running=True)
     eventually(lambda: status(lab, node)["terms"] and guard.duty, f"{node} may run VMs")
     lab.must(node, "inquest", "vm", "guard", name, "--nodes", node)
     lab.must(node, "inquest", "vm", "start", name)
