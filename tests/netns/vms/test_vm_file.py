@@ -57,9 +57,9 @@ def steps(lab: Lab, node: str, text: str, *flags: str, code: int = 0) -> list[st
 @needs(nodes=3, vms=2, members="ledger")
 def test_a_leftover_definition_starts_no_second_copy(lab: Lab) -> None:
     define_with_a_stale_copy(lab)
-    lab.must("n1", "inquest", "vm", "guard", "vm2")
-    eventually(lambda: "on n2" in ask(lab, "n1", "vm", "show", "vm2")["why"], "n2 reports it")
-    expect_one_error(lab.run("n1", "inquest", "vm", "start", "vm2").err, "already runs on n2")
+    eventually(lambda: ask(lab, "n1", "vm", "list")["rooms"][1]["unguarded_vms"], "n2 reports it")
+    refusal = lab.run("n1", "inquest", "vm", "guard", "vm2")
+    expect(refusal.code == 1 and "it runs on n2" in refusal.err, f"n1 refuses: {refusal}")
     lab.must("n2", "inquest", "vm", "guard", "vm2")
     expect(hosts(lab, "vm2") == ["n2"] and await_boot(lab, "vm2", 1), "the guest has gone on")
     for pid in power.program_ids(lab.record(), "n3", "libvirtd"):
@@ -72,7 +72,8 @@ def test_one_file_converges_on_all_nodes(lab: Lab) -> None:
     define_with_a_stale_copy(lab)
     boot = await_boot(lab, "vm2", 1)
     eventually(lambda: ask(lab, "n1", "vm", "list")["rooms"][1]["unguarded_vms"], "n2 reports it")
-    expect("may run on n2" in apply(lab, "n1", EVERY_KEY, code=3).out, "n1 trusts no stopped copy")
+    plan = apply(lab, "n1", EVERY_KEY, "--check", code=3).out
+    expect("may run on n2" in plan, f"n1 trusts no stopped copy: {plan}")
     expect("+[vm.vm2]" in apply(lab, "n2", EVERY_KEY, "--check", code=3).out, "a diff")
     wrong = apply(lab, "n2", "[vm.vm2]\n[vm.vm1]\nnodes = ['n9']", code=1)
     expect_one_error(wrong.err, "standard input:3: vm.vm1.nodes")
