@@ -6,6 +6,7 @@
 #include "heartbeat/wire/beats/disk_slot.hpp"
 #include "heartbeat/wire/bus/cluster_codec.hpp"
 #include "heartbeat/wire/bus/fence_device_report.hpp"
+#include "heartbeat/wire/bus/health_report.hpp"
 #include "heartbeat/wire/bus/history_message.hpp"
 #include "heartbeat/wire/bus/hypervisor_report.hpp"
 #include "heartbeat/wire/bus/ledger_codec.hpp"
@@ -70,6 +71,8 @@ Bytes body_again(const bus::Message& heard, const bus::Route& route) {
             return wire::encode_release(*version);
         if (const auto text = wire::decode_history_message(heard.body))
             return wire::encode_history_message(*text);
+        if (const auto text = wire::HealthReportReader().take(heard.body))
+            return wire::encode_health_report(*text).at(0);
         if (const auto request = wire::decode_probe_request(heard.body))
             return wire::encode_probe_request(*request);
         if (const auto report = wire::decode_state_disk_report(heard.body))
