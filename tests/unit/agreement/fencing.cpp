@@ -67,6 +67,16 @@ class FencedWorld : public ArmedWorld {
         return stands ? stands->receipt : Receipt::none;
     }
 
+    /// The coordinator hears all members but that one, until it has checked a power-off.
+    void find_silent(MemberId off) {
+        Reachability reachability;
+        for (const MemberId each : running()) {
+            if (each != off) reachability.heard_by_any.push_back(each);
+        }
+        hear(coordinator(), reachability);
+        run(1s);
+    }
+
     /// Tells the others what its devices have answered, as a daemon does.
     void tell(MemberId from) {
         if (const auto owed = member(from.value).unrecorded_result()) {
@@ -93,6 +103,8 @@ TEST_CASE("agreement: a condemned node is switched off by one order, and a recei
     CHECK_FALSE(order.check_first);
     world.reply(leader, {order.id, FenceStatus::done, ""});
     world.tell(leader);
+    CHECK(word(world.receipt(lost)) == "none");
+    world.find_silent(lost);
     CHECK(word(world.receipt(lost)) == "power_off");
     world.keep_moving({lost}, 2min);
     CHECK_MESSAGE(world.orders().size() == 1, "nothing is asked twice");
@@ -124,6 +136,7 @@ TEST_CASE("agreement: whom a person wants off is not acquitted for being heard")
         world.reply(leader, {order, FenceStatus::done, ""});
         world.tell(leader);
         go_on(1s);
+        world.find_silent(other);
         CHECK(word(world.receipt(other)) == "power_off");
     }
     SUBCASE("but goes on as a member when nothing could do it") {
@@ -321,6 +334,7 @@ TEST_CASE("agreement: another member asks where the coordinator may not, and tel
     REQUIRE(world.heard(other.value).orders.size() == 1);
     world.reply(other, {world.heard(other.value).orders[0].id, FenceStatus::done, ""});
     world.tell(other);
+    world.find_silent(lost);
     CHECK(word(world.receipt(lost)) == "power_off");
     CHECK(world.fault() == "");
 }
@@ -400,6 +414,7 @@ TEST_CASE(
     SUBCASE("when it is, the fence rate limit holds the second until its window is over") {
         world.reply(leader, {world.orders()[0].id, FenceStatus::done, ""});
         world.tell(leader);
+        world.find_silent(others[0]);
         world.keep_moving({others[0], others[1]}, 3s);
         CHECK(world.condemnation(others[1]).hold == Hold::storm);
         CHECK(world.orders().size() == 1);

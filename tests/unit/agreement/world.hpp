@@ -69,6 +69,8 @@ class AgreementWorld {
     void move(MemberId member, const Proposals& proposals);
     /// A device has answered to it. Pre: it runs.
     void reply(MemberId member, const agreement::FenceResult& reply) { step(member, reply); }
+    /// Its core has other verdicts. Pre: it runs.
+    void hear(MemberId member, const Reachability& reachability) { step(member, reachability); }
     /// Its guard has looked at its hypervisor. Pre: it runs.
     void see(MemberId member, const placement::HypervisorStatus& seen) { step(member, seen); }
     /// What a core says that has missed these for long: those voters testify that run.

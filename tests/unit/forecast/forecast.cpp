@@ -38,7 +38,8 @@ struct Rack {
                  .addresses = {{PathId(0), fmt::format("192.0.2.{}", id.value)}},
                  .self_fencing = SelfFencing{{WatchdogKind::hardware, Trusted::yes, 9s}, 30s},
                  .fence = {.levels = {*parse_level(bmc), *parse_level("self")}},
-                 .reported_on = {bmc}});
+                 .reported_on = {bmc},
+                 .bmc = BmcIdentity(id.value)});
         }
         state.vms.list.push_back({.name = "db",
                                   .settings = {.disks = {{1, digest_of("rbd:vms")}}},
@@ -118,15 +119,20 @@ TEST_SUITE("forecast") {
         CHECK(after(Fault::panic) == after(Fault::hang));
         CHECK(after(Fault::power_and_bmc) ==
               "40: its BMC has no power, so its lease (30s) and its watchdog (9s) must run out");
-        CHECK(advice() == Words{"power-strip 13", "panic 4"});
+        CHECK(advice() == Words{"power-strip 14", "panic 5"});
         inputs.nodes = {{.member = n1, .announces_panic = true}};
-        CHECK(after(Fault::panic) == "4: its BMC switches it off after its panic message");
+        CHECK(after(Fault::panic) == "5: its BMC switches it off after its panic message");
         CHECK_FALSE(advises("panic"));
     }
 
     TEST_CASE_FIXTURE(Rack, "an off ends the wait only after an on") {
         node().reported_on.clear();
-        CHECK(after(Fault::power_off).starts_with("11: "));
+        CHECK(after(Fault::power_off).starts_with("12: "));
+    }
+
+    TEST_CASE_FIXTURE(Rack, "an off ends no wait if the BMC has no identity") {
+        node().bmc = {};
+        CHECK(after(Fault::power_off) == "12: its BMC switches it off after 10s of silence");
     }
 
     TEST_CASE_FIXTURE(Rack, "an untrusted watchdog-mux never follows a dead BMC") {
@@ -135,7 +141,7 @@ TEST_SUITE("forecast") {
         CHECK(after(Fault::power_and_bmc) ==
               "never: its BMC has no power, and its watchdog is not trusted");
         CHECK(advice() ==
-              Words{"power-strip 13", "board-watchdog 48", "trust-watchdog 172", "panic 4"});
+              Words{"power-strip 14", "board-watchdog 48", "trust-watchdog 172", "panic 5"});
     }
 
     TEST_CASE_FIXTURE(Rack, "a VM that keeps running rules the watchdog out") {
@@ -144,7 +150,7 @@ TEST_SUITE("forecast") {
         state.vms.list[0].settings.on_isolation = OnIsolation::keep_running;
         CHECK(after(Fault::power_and_bmc) ==
               "never: its BMC has no power, and no fencing level relies on its watchdog alone");
-        CHECK(advice() == Words{"power-strip 13", "panic 4"});
+        CHECK(advice() == Words{"power-strip 14", "panic 5"});
     }
 
     TEST_CASE_FIXTURE(Rack, "a shorter lease is advised only with an independent third path") {
@@ -192,7 +198,7 @@ TEST_SUITE("forecast") {
         CHECK(after(Fault::power_off).starts_with("40: its BMC is not ready, so its lease"));
         CHECK(advises("repair-device"));
         inputs.probes.push_back({n3, n1, "bmc-n1", true});
-        CHECK(after(Fault::power_off).starts_with("2: "));
+        CHECK(after(Fault::power_off).ends_with(": its BMC reports it off"));
     }
 
     TEST_CASE_FIXTURE(Rack, "a probe's duration is the measure of its device, and of like ones") {
@@ -236,7 +242,7 @@ TEST_SUITE("forecast") {
         state.devices[0].options = {{"delay", "15"}};
         state.devices.push_back({.name = "strip", .agent = "fence_apc"});
         set_levels({"bmc-n1", "strip"});
-        CHECK(after(Fault::power_and_bmc).starts_with("28: its BMC has no power, so strip"));
+        CHECK(after(Fault::power_and_bmc).starts_with("29: its BMC has no power, so strip"));
     }
 
     TEST_CASE_FIXTURE(Rack, "a device that only a missing node may run") {
@@ -368,9 +374,9 @@ TEST_SUITE("forecast") {
         CHECK(after(ServiceFault::storage_fails).empty());
         state.recovery = {.on_storage_loss = OnStorageLoss::recover};
         CHECK(after(ServiceFault::storage_fails).starts_with("25: its VMs are powered off"));
-        CHECK(after(ServiceFault::storage_hangs).starts_with("28: it is fenced after 20s"));
+        CHECK(after(ServiceFault::storage_hangs).starts_with("29: it is fenced after 20s"));
         inputs.vms.front().is_on_san = true;
-        CHECK(after(ServiceFault::storage_hangs).starts_with("48: it is fenced after 40s"));
+        CHECK(after(ServiceFault::storage_hangs).starts_with("49: it is fenced after 40s"));
         add_vm("mail", {.on_storage_loss = OnStorageLoss::report});
         CHECK(after(ServiceFault::storage_fails) ==
               "25: its VMs are powered off after 20s of errors, except mail (`--on-storage-loss "

@@ -209,6 +209,7 @@ TEST_CASE("storage cuts: the next level follows while the node owns VMs that are
     SUBCASE("a device proves more") {
         guests.told.accept(begin(guests.told, 1, {id(2)}));
         guests.told.accept(answer(guests.told, 0, id(2)));
+        guests.told.accept(PowerOffChecked{id(3), condemnation(guests.told).power_index, 1s});
         CHECK(word(condemnation(guests.told).receipt) == "power_off");
         CHECK_FALSE(guests.owned(1));
     }

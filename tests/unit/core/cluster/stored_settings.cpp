@@ -45,6 +45,7 @@ TEST_CASE("from level 5 on, a power-off needs all outlets of a host") {
     told.accept(answer(told, 0, id(1)));
     CHECK(condemnation(told).receipt == Receipt::none);
     told.accept(answer(told, 1, id(2)));
+    told.accept(PowerOffChecked{id(3), condemnation(told).power_index, 1s});
     CHECK(condemnation(told).receipt == Receipt::power_off);
 }
 
