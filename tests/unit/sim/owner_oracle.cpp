@@ -16,6 +16,7 @@ TEST_CASE("owner oracle: confirm-off does not excuse a storage cut that is lifte
         "vms 4\n"
         "fence san\n"
         "10s cut n1 <-> n2 n3 n4\n"
+        "10s libvirt-hang n1 30s\n"  // or its guard would pause the guest
         "22s confirm-off n1\n"
         "24s storage-restore n1\n"
         "35s end\n");
