@@ -171,7 +171,8 @@ void describe_vm_file(CLI::App& vm, Command& command) {
                     "unguard the VMs that the file lacks, without asking; they keep running");
     apply->add_flag("--keep-unlisted", typed.keep_unlisted, "leave those VMs as they are")
         ->excludes("--prune");
-    apply->add_flag("--assume-stopped", "has no effect: the hosts report which VMs they run");
+    apply->add_flag("--assume-stopped")
+        ->description("has no effect: the hosts report which VMs they run");
     CLI::App* exporting =
         add_verb(vm, command, "export", Verb::vm_export, "print the guarded VMs for `vm apply`",
                  "Leaves out the options that have their default. Example:\n"

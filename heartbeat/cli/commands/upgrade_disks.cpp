@@ -50,8 +50,7 @@ void warn_of_unshared_disks(const Command& command, const api::Status& status) {
     if (status.level >= 5) return;
     const std::vector<api::Vm> vms = ask_or_empty<api::Vms>(command).vms;
     const bool is_proxmox = !vms.empty() && !domain::id_of_uuid(vms.front().uuid).empty();
-    const proxmox::Surveyed cluster =
-        is_proxmox ? proxmox::survey_in_time() : proxmox::Survey();
+    const proxmox::Surveyed cluster = is_proxmox ? proxmox::survey_in_time() : proxmox::Survey();
     if (!cluster) say("warning: the disks of the VMs are not checked: " + cluster.error() + "\n");
     for (const api::Vm& vm : vms) {
         auto lack = reported_lack(vm);

@@ -100,10 +100,10 @@ void await_first_probes(const Session& session, const FenceTopology& before) {
 /// A cluster that has been in service keeps its choices, and only a new node adopts them.
 std::set<std::string> keys_to_assume(const ClusterState& state, bool is_new_node) {
     if (!was_ever_armed(state)) return config::assumed_keys();
-    std::set<std::string> keys;
-    if (is_new_node && state.device(ceph_device) != nullptr) keys.insert("ceph");
-    if (is_new_node && recovery_policy(state).mend_bonds) keys.insert("mend_bonds");
-    return keys;
+    std::set<std::string> adopted;
+    if (is_new_node && state.device(ceph_device) != nullptr) adopted.insert("ceph");
+    if (is_new_node && recovery_policy(state).mend_bonds) adopted.insert("mend_bonds");
+    return adopted;
 }
 
 }  // namespace
