@@ -21,8 +21,11 @@ bool choose_action(const Session& session, const char* key, bool is_on, bool is_
 
 OnNetworkLoss choose_network_action(const Session& session, const ClusterState& state) {
     const OnNetworkLoss before = recovery_policy(state).on_network_loss;
+    // A file that asks only for migrations gets no restart by default.
+    const bool only_migrates =
+        session.will_confirm("migrate_network") && session.assumes("recover_network");
     const bool recovers =
-        has_level_4(session, state, "recover_network") &&
+        !only_migrates && has_level_4(session, state, "recover_network") &&
         choose_action(session, "recover_network", before == OnNetworkLoss::recover, true,
                       "Move a VM whose bridge loses its uplink, by a restart if need be?");
     const bool moves =

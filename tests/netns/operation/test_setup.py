@@ -114,8 +114,8 @@ def test_answers_for_one_switch(lab: Lab) -> None:
         policy = agreed["recovery"]
         return agreed["timing"]["lease"], policy["on_network_loss"], bool(policy.get("mend_bonds"))
 
-    found = settings_after("cluster = 'lab'\none_switch = true\nrecover_network = false")
-    expect(found == ("30s", "migrate", False), f"a VM still migrates: {found}")
+    found = settings_after("cluster = 'lab'\none_switch = true\nmigrate_network = true")
+    expect(found == ("30s", "migrate", False), f"the old key gives what it gave: {found}")
     lab.join("n1", "n2")
     found = settings_after("short_lease = true", "two independent switches")
     expect(found[0] == "30s", f"one switch rules the short lease out: {found}")
