@@ -42,6 +42,12 @@ VM_SETTINGS = (
 ).split()
 # The other fields of a VM's `service` are settings.
 SERVICE_STATE = ("placed_by_hand", "automatic_moves")
+# At level 5, a stored setting that equals its default of 0.5 takes the new default.
+RENEWED: dict[str, tuple[object, object]] = {
+    "on_storage_loss": ("report", "recover"),
+    "on_network_loss": ("report", "recover"),
+    "power_on": (False, True),
+}
 
 
 def cause_rare_series(lab: Lab) -> None:
@@ -135,12 +141,17 @@ def json_fields(release: Path, lab: Lab) -> Iterator[str]:
         yield from (f"{file.stem}: {one}" for one in sorted({*fields(then)} - {*fields(today)}))
 
 
+def renewed(settings: dict[str, Any]) -> dict[str, Any]:
+    changed = {key: new for key, (old, new) in RENEWED.items() if settings.get(key) == old}
+    return settings | changed
+
+
 def agreed_state(release: Path, lab: Lab) -> Iterator[str]:
     (then,), (today,) = both(release, lab, "vm_list")
     for before, now in zip(then["vms"], today["vms"], strict=True):
         known = [key for key in VM_SETTINGS if key in before]
         yield from (f"{before['name']}: {key}" for key in known if before[key] != now[key])
-        for key, value in before.get("service", {}).items():
+        for key, value in renewed(before.get("service", {})).items():
             if key not in SERVICE_STATE and value != now["service"][key]:
                 yield f"{before['name']}: service.{key}"
     if then["armed"] != today["armed"]:
@@ -149,6 +160,8 @@ def agreed_state(release: Path, lab: Lab) -> Iterator[str]:
         file = tar.extractfile("etc/inquest/cluster.toml")
         assert file
         written = tomllib.load(file)
+    if "recovery" in written:
+        written["recovery"] = renewed(written["recovery"])
     shown = tomllib.loads(ask(lab, "n1", "config", "show")["cluster_toml"])
     yield from (f"cluster.toml: {key}" for key in written if written[key] != shown.get(key))
 
