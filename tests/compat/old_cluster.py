@@ -75,6 +75,10 @@ def boot(lab: Lab, release: Path, binaries: Path) -> None:
         lab.start(node)
     await_all(lab, "alive")
     # The recording of 0995000 stopped vm1 last of all; vm2 must come back by itself.
+    if release.name == "0995000":
+        # That ledger has neither the identity of its disk nor its last node: the changelog's step.
+        lab.must("n1", "virsh", "define", "/etc/libvirt/vm1.xml")
+        eventually(lambda: lab.run("n1", "inquest", "vm", "guard", "vm1").code == 0, "it is known")
     lab.must("n1", "inquest", "vm", "start", "vm1")
     for guest in plan.guest_names():
         await_boot(lab, guest, 1, bound=180)
