@@ -145,7 +145,7 @@ vm_is owner n2
 # Work on a node.
 on n1 inquest maintenance on n2 --restart
 vm_is owner n1
-on n1 inquest maintenance off n2
+on n1 inquest maintenance off n2 --restart # the upgrade step of 0.6
 vm_is owner n2
 vm_is state running
 
