@@ -38,6 +38,14 @@ std::optional<PowerOffChecked> PowerOffChecks::due(const Replica& replica,
         clocks.since = now;
     const Instant checked_at = after(clocks.since, power_check_wait(replica.state.timing));
     if (!current.watches.empty() && now < checked_at) next_ = std::min(next_, checked_at);
+    // A member that has only stalled is heard again in a moment, and then voids nothing.
+    const auto misses_one = [&](const PowerWatch& watch) {
+        return !std::ranges::all_of(watch.heard,
+                                    [&](MemberId id) { return ledger::contains(heard, id); });
+    };
+    if (now - clocks.since < settling_time(replica.state.timing) &&
+        std::ranges::any_of(current.watches, misses_one))
+        return std::nullopt;
     const Duration silence = now - clocks.silent_since;
     if (!is_power_check_due(replica.state, current, now - clocks.since, silence))
         return std::nullopt;

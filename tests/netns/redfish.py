@@ -15,7 +15,7 @@ import subprocess
 import tempfile
 import threading
 import time
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
@@ -40,6 +40,7 @@ class Redfish(ThreadingHTTPServer):
         self.system = SYSTEM  # the URI at which the machine answers
         self.delay = 0.0  # seconds for each reading of the system
         self.resets: list[str] = []
+        self.on_off: Callable[[], object] = lambda: None  # what takes its machine's power
 
     def server_bind(self) -> None:
         """Leaves out the base class's DNS query."""
@@ -88,6 +89,8 @@ class Request(BaseHTTPRequestHandler):
             self.refuse(400, "ActionNotSupported")
         else:
             self.server.resets.append(kind)
+            if kind == "ForceOff":
+                self.server.on_off()
             self.server.power = POWER_AFTER[kind]
             self.send_response(204)
             self.end_headers()

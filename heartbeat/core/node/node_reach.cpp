@@ -17,6 +17,20 @@ bool gets_beats(const PeerObservation& made) {
     return gets_direct_beats(made) || (!made.left && made.relayed);
 }
 
+/// The peer's newest incarnation that a current view hears. Views outlast a stall; verdicts do not.
+Incarnation boot_in_views(const Matrix& matrix, const Roster& roster, std::size_t peer,
+                          Instant now) {
+    Incarnation newest;
+    for (std::size_t observer = 0; observer < roster.size(); ++observer) {
+        if (observer == peer || !matrix.current(observer, now)) continue;
+        const PeerObservation& made = matrix.view(observer).of[peer];
+        if (matrix.says(observer, peer, Incarnation{}, now) == Testimony::hears ||
+            (observer == roster.self() && made.relayed))
+            newest = std::max(newest, made.incarnation);
+    }
+    return newest;
+}
+
 }  // namespace
 
 /// VMs belong to the boot that the ledger knows. Beats of a later one renew no lease of it.
@@ -117,7 +131,7 @@ Reachability Node::reachability() const {
     all.may_lead = !is_cut_off && lease_state_ != "ended" && !is_overdue;
     all.awaits_reconnection = reconnection_.is_awaited(woke_);
     all.heard.push_back(identity_.self);
-    if (!gate_.cannot_testify() && is_agreed_boot(roster_.self(), identity_.incarnation))
+    if (is_agreed_boot(roster_.self(), identity_.incarnation))
         all.heard_by_any.push_back(identity_.self);
     for (std::size_t index = 0; index < peers_.size(); ++index) {
         if (index == roster_.self()) continue;
@@ -125,6 +139,11 @@ Reachability Node::reachability() const {
         // While its daemon restarts, a peer does not testify.
         if (beats_arrive && matrix_.view(index).of[roster_.self()].testimony != Testimony::silent)
             all.direct.push_back(roster_.id(index));
+        const Incarnation heard_boot = gate_.is_stalled(woke_)
+                                           ? boot_in_views(matrix_, roster_, index, woke_)
+                                           : heard_incarnation(index);
+        if (heard_boot != Incarnation{} && is_agreed_boot(index, heard_boot))
+            all.heard_by_any.push_back(roster_.id(index));
         // A node that keeps stalling has outdated verdicts, but it still receives beats.
         if (gate_.cannot_testify()) {
             if (beats_arrive) all.heard.push_back(roster_.id(index));
@@ -134,10 +153,7 @@ Reachability Node::reachability() const {
         const bool is_lost = assessment.verdict == Verdict::lost;
         if (assessment.verdict == Verdict::alive || assessment.verdict == Verdict::degraded)
             all.heard.push_back(roster_.id(index));
-        const Incarnation heard_boot = heard_incarnation(index);
-        if (heard_boot != Incarnation{} && is_agreed_boot(index, heard_boot))
-            all.heard_by_any.push_back(roster_.id(index));
-        if (peers_[index].has_outlived_power_off && heard_boot != Incarnation{})
+        if (peers_[index].has_outlived_power_off && heard_incarnation(index) != Incarnation{})
             all.falsely_fenced.push_back(roster_.id(index));
         if (is_lost || (assessment.verdict == Verdict::suspect && assessment.quorate))
             all.missed.push_back(roster_.id(index));

@@ -107,7 +107,7 @@ def test_a_repaired_slow_bmc_arms_with_a_warning_and_fences(lab: Lab) -> None:
         expect(" slow " in table, "and so does the table")
         expect("bmc-n4 needs about" in lab.run("n1", "inquest", "doctor", "--json").out, "doctor")
 
-        bmc.delay = 0
+        bmc.delay, bmc.on_off = 0, lambda: lab.kill("n4")
         lab.must("n1", "inquest", "fence", "off", "n4", "--yes")
         expect(bmc.resets == ["ForceOff"], f"one power-off: {bmc.resets}")
         table = lab.run("n1", "inquest", "fence", "status").out
@@ -189,7 +189,7 @@ def test_a_bmc_too_slow_for_its_timeout_is_not_ready_but_is_tried(lab: Lab) -> N
         expect(own["slow"] and "bmc-n4 needs about" in own["why"], f"with the reason: {own}")
         armed = lab.must("n1", "inquest", "arm")
         expect("bmc-n4 needs about" in armed.err, f"arm only warns: {armed}")
-        bmc.delay = 0
+        bmc.delay, bmc.on_off = 0, lambda: lab.kill("n4")
         lab.must("n1", "inquest", "fence", "off", "n4", "--yes")
         expect(bmc.resets == ["ForceOff"], f"the device is still used: {bmc.resets}")
 
