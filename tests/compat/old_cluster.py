@@ -14,6 +14,7 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
+import earlier_release
 import monitoring
 import power
 from check import ask, await_all, eventually
@@ -58,6 +59,20 @@ def cause_rare_series(lab: Lab) -> None:
     await_all(lab, "alive")
 
 
+def confirm_disk(lab: Lab, guest: str) -> None:
+    """The changelog's step. The recorded loop devices were those of another kernel, and a ledger
+    before level 4 may not know where a VM ran last."""
+
+    def has_place() -> bool:
+        vm = ask(lab, "n1", "vm", "show", guest)
+        if f"/run/lab/disks/{guest}" in vm.get("obstacles", "") and not vm["owner"]:
+            lab.must("n1", "virsh", "define", f"/etc/libvirt/{guest}.xml")
+            return lab.run("n1", "inquest", "vm", "guard", guest).code == 0
+        return bool(vm["state"] == "running")
+
+    eventually(has_place, f"{guest} runs, or its disk is confirmed", 180)
+
+
 def boot(lab: Lab, release: Path, binaries: Path) -> None:
     """Returns when the VMs of the old ledger run again."""
     plan = Plan(nodes=3, disk=True, vms=2, members="nobody", binaries=str(binaries))
@@ -74,13 +89,16 @@ def boot(lab: Lab, release: Path, binaries: Path) -> None:
     for node in plan.node_names():
         lab.start(node)
     await_all(lab, "alive")
-    # The recording of 0995000 stopped vm1 last of all; vm2 must come back by itself.
-    if release.name == "0995000":
-        # That ledger has neither the identity of its disk nor its last node: the changelog's step.
-        lab.must("n1", "virsh", "define", "/etc/libvirt/vm1.xml")
-        eventually(lambda: lab.run("n1", "inquest", "vm", "guard", "vm1").code == 0, "it is known")
-    lab.must("n1", "inquest", "vm", "start", "vm1")
+    # The recording of 0995000 stopped vm1 last of all; vm2 needs no request.
+
+    def is_requested() -> bool:
+        lab.run("n1", "inquest", "vm", "start", "vm1", "--timeout", "2s")
+        return bool(ask(lab, "n1", "vm", "show", "vm1")["wanted"] == "running")
+
+    eventually(is_requested, "vm1 is requested to run")
     for guest in plan.guest_names():
+        if release.name != earlier_release.LAST:
+            confirm_disk(lab, guest)
         await_boot(lab, guest, 1, bound=180)
     lab.serve_pages("n1")
     if (release / "vms.toml").exists():

@@ -21,15 +21,16 @@ DEVICE = f"{hypervisor.DISKS_INSIDE}/vm1"
 
 @contextlib.contextmanager
 def disk_behind_fuse(lab: Lab, node: str) -> Iterator[int]:
-    """Gives the node its own way to the disk of vm1. Yields the process that serves it."""
+    """Puts a process of the node between all nodes and the disk of vm1. Yields that process."""
     os.link(ticker.disk_file(lab.name, "vm1"), ticker.shared_folder(lab.name) / "disk")
     (server,) = power.program_ids(lab.record(), node, "bindfs")
     loop = run(["losetup", "--find", "--show", f"/proc/{server}/root/srv/disk"]).strip()
     with open(loop, "rb"):
         run(["losetup", "--detach", loop])  # takes effect with its last user
         at = os.stat(loop).st_rdev
-        lab.must(node, "rm", DEVICE)
-        lab.must(node, "mknod", DEVICE, "b", str(os.major(at)), str(os.minor(at)))
+        for each in lab.record().plan.node_names():
+            lab.must(each, "rm", DEVICE)
+            lab.must(each, "mknod", DEVICE, "b", str(os.major(at)), str(os.minor(at)))
         try:
             yield server
         finally:
@@ -69,7 +70,8 @@ def kill_over_a_stalled_write(lab: Lab, name: str) -> None:
         lab.run("n2", "inquest", "vm", "move", name, "n2", "--restart", "--timeout", "1s")
         stays(lab, 3, has_moved_on, "vm1 is neither started nor released")
         expect(ticker.last_tick(lab.name, "vm1") == last, "the write has not landed yet")
-    tick = await_boot(lab, "vm1", 2)
+        os.kill(server, signal.SIGCONT)
+        tick = await_boot(lab, "vm1", 2)
     expect(last and tick.before > last.before + last.count, "the next boot finds the late write")
     expect(hosts(lab, "vm1") == ["n2"], "on the other node")
     expect_no_twins(lab)
