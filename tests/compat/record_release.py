@@ -83,8 +83,8 @@ def record_replies(lab: Lab, folder: Path) -> None:
     def keep(name: str, *words: str) -> None:
         (folder / name).write_text(lab.must("n1", "inquest", *words).out)
 
-    keep("check.txt", "check")
     keep("token.txt", "invite", "n5", "--address", "lan-a=192.0.2.5")
+    keep("check.txt", "check")
     keep("vms.toml", "vm", "export", "--with-state")
     lab.write("n1", "vms.toml", (folder / "vms.toml").read_text())
     (folder / "json").mkdir()
