@@ -103,12 +103,12 @@ bool may_be_booting(const FenceAttempts::Context& context, const AgreedMember& t
            ledger::contains(context.proposals.fence_executors, target.id);
 }
 
-/// A node that falls silent during another node's power-off voids it. So a second power-off waits
-/// for the check of the first, unless that device is overdue.
+/// A node that falls silent during another node's power-off voids it. So the power-off of a heard
+/// node waits for the check of the first, unless that device is overdue.
 bool would_void_another(const ClusterState& state, const ClusterEntry& entry,
                         const std::function<Duration(const FenceAttempt&)>& age) {
     const auto* begun = std::get_if<FenceBegun>(&entry.body);
-    if (begun == nullptr ||
+    if (begun == nullptr || std::ranges::count(begun->heard, begun->member) == 0 ||
         power_devices(state, state.member(begun->member)->fence.levels[begun->fence_level]).empty())
         return false;
     return std::ranges::any_of(state.members, [&](const AgreedMember& other) {
