@@ -17,6 +17,7 @@ from chores import (
     copy_disk,
     disks_of,
     expect_nothing_lost,
+    findings,
     host_of,
     must,
     on_source,
@@ -134,7 +135,10 @@ def test_a_pivot_while_the_guard_is_down_waits_for_the_node(lab: Lab) -> None:
 @needs(**CLUSTER)
 def test_a_silent_libvirt_marks_only_the_vm_that_it_has_changed(lab: Lab) -> None:
     start_guarded(lab, "n1", "vm1")
-    start_guarded(lab, "n1", "vm2")
+    hypervisor.send(lab.record(), "n1", "libvirtd", signal.SIGSTOP)
+    stays(lab, 6, lambda: "changing" in findings(lab, "n2", "vm1"), "its disks are as they were")
+    hypervisor.send(lab.record(), "n1", "libvirtd", signal.SIGCONT)
+    eventually(lambda: shown(lab, "n2", "vm1")["state"] == "running", "libvirt answers again")
     hypervisor.send(lab.record(), "n1", "inquest-guardd", signal.SIGSTOP)
     snapshot(lab, "vm1", "/srv/vm1.by.hand")
     hypervisor.send(lab.record(), "n1", "libvirtd", signal.SIGSTOP)
@@ -142,7 +146,6 @@ def test_a_silent_libvirt_marks_only_the_vm_that_it_has_changed(lab: Lab) -> Non
     await_findings(lab, "n2", "vm1", "changing")
     lab.kill("n1")
     await_waiting(lab)
-    await_boot(lab, "vm2", 2)
 
 
 @needs(**CLUSTER)
