@@ -7,6 +7,8 @@
 #include "heartbeat/core/settings/digest.hpp"
 #include "heartbeat/core/settings/ipmi_agent.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 
 namespace inquest {
@@ -23,7 +25,7 @@ Options without_login(const FenceDevice& device) {
     for (const auto& [name, value] : device.options) {
         if (!name.ends_with("timeout") && !name.starts_with("ssl") &&
             std::ranges::count(others, name) == 0)
-            all.push_back(name + "=" + value);
+            all.push_back(fmt::format("{}={}", name, value));
     }
     return all;
 }
