@@ -26,7 +26,7 @@ def cluster(release: Path, binaries: Path) -> Iterator[Lab]:
 
 
 def test_nothing_is_lost(release, cluster):
-    checks = old_cluster.DATA_CHECKS
+    checks = list(old_cluster.DATA_CHECKS)
     if release.name == earlier_release.LAST:
         checks += old_cluster.REPLY_CHECKS
     lost = []

@@ -3,6 +3,7 @@
 #include "heartbeat/core/cluster/service_options.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
 #include "tests/sim/world/guard.hpp"
+#include "tests/sim/world/note_file.hpp"
 #include "tests/sim/world/vms.hpp"
 
 #include <algorithm>
@@ -43,9 +44,7 @@ Images agreed_images(const GuardedVm& vm) { return images_of(vm.settings.definit
 /// A node that was cut off has moved the VM's disks to another storage, or was moving them.
 bool has_doubtful_note(const World& world, const GuardedVm& vm) {
     const Images agreed = agreed_images(vm);
-    const std::string file =
-        note_folder(agreed) + vmguard::note_name({vm.uuid, vm.disks_chosen_at});
-    const auto note = world.disk_notes().find(file);
+    const auto note = world.disk_notes().find(note_file(vm, agreed));
     if (note == world.disk_notes().end() || note->second.empty()) return false;
     // Its first line then names only the node and the epoch.
     const std::string head = note->second.substr(0, note->second.find('\n'));

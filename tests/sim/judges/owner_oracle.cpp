@@ -2,7 +2,6 @@
 
 #include "heartbeat/core/cluster/attempts.hpp"
 #include "heartbeat/core/cluster/cluster_rules.hpp"
-#include "heartbeat/core/cluster/contradiction_rules.hpp"
 #include "heartbeat/wire/bus/cluster_codec.hpp"
 #include "tests/sim/world/guard.hpp"
 #include "tests/sim/world/world.hpp"
@@ -28,10 +27,23 @@ std::uint64_t proven_by(const ClusterEntry& entry, const ClusterState& after) {
 }
 
 /// The member whose power-off an entry is about, if any.
-MemberId switched_by(const ClusterEntry& entry) {
+MemberId power_off_target(const ClusterEntry& entry) {
     if (const auto* said = std::get_if<PowerOffChecked>(&entry.body)) return said->member;
     const auto* said = std::get_if<FenceResultRecorded>(&entry.body);
     return said != nullptr ? said->member : no_member_id;
+}
+
+/// The power devices whose "off" the ledger has let count.
+std::vector<std::string> believed_devices(const Condemnation& condemnation) {
+    std::vector<std::string> all;
+    for (const FenceAttempt* attempt : attempts_of(condemnation)) {
+        for (const FenceTask& task : attempt->tasks) {
+            if (attempt->check == PowerCheck::passed && task.result == FenceStatus::done &&
+                task.method.kind == FenceMethod::Kind::device && task.proves == FenceProof::power)
+                all.push_back(task.method.device);
+        }
+    }
+    return all;
 }
 
 std::uint64_t voided_by(const ClusterEntry& entry) {
@@ -116,7 +128,7 @@ void OwnerOracle::note_silence(const World& world, std::size_t host,
     if (!world.host(host).scribe().agreement().coordinates()) return;
     for (const ledger::Entry& appended : persist.appended) {
         const auto entry = wire::decode_entry(appended.bytes);
-        const MemberId member = entry ? switched_by(*entry) : no_member_id;
+        const MemberId member = entry ? power_off_target(*entry) : no_member_id;
         if (member == no_member_id) continue;
         const bool is_itself = world.host(host).self() == member;
         silence_[member] = is_itself ? Duration{} : world.now() - last_heard_[{host, member}];
@@ -129,7 +141,7 @@ bool OwnerOracle::is_lie_unavoidable(const World& world, const AgreedMember& mem
     if (state_.level < 5) return true;
     const std::size_t place = world.place(member.id).value();
     const auto silence = silence_.find(member.id);
-    const std::vector<std::string> devices = devices_that_switched_off(*member.condemnation);
+    const std::vector<std::string> devices = believed_devices(*member.condemnation);
     const auto lies = [&](const std::string& device) { return world.fences().lies(place, device); };
     const auto is_identified = [&](const std::string& device) {
         return identified_.contains({member.condemnation->index, device});
@@ -202,7 +214,7 @@ void OwnerOracle::take_proofs(const World& world, const ClusterState& before,
     proofs_.push_back({member->id, member->condemnation->incarnation, condemnation});
     const bool by_word = !member->condemnation->user.empty();
     const auto place = world.place(member->id);
-    const bool by_device = switched_by(entry) != no_member_id;
+    const bool by_device = power_off_target(entry) != no_member_id;
     const bool has_power = (place && world.host(*place).power() != Host::Power::off) ||
                            has_former_machine(world, member->id);
     if (has_power && (by_word || (by_device && is_lie_unavoidable(world, *member))))
