@@ -174,7 +174,7 @@ def test_an_edit_moves_with_the_file_of_a_stopped_container(lab: Lab) -> None:
     guard(lab, "n1")
     lab.must("n1", "pct", "shutdown", "101")
     expect_stays_off(lab)
-    lab.must("n1", "pct", "set", "101", "--memory", "24", "--mp0", "/srv,mp=/srv,shared=1")
+    lab.must("n1", "pct", "set", "101", "--memory", "24")
     await_words(lab, "n2", SHOW, "edited on n1")
     lab.must("n1", "pct", "migrate", "101", "n2")
     lab.must("n2", "pct", "start", "101")
