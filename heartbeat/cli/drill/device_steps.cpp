@@ -49,6 +49,15 @@ Assessment observe_power_off(ClusterMonitor& monitor, const std::string& node) {
     return assess_power_off(node, devices, monitor.latest());
 }
 
+/// The cluster does not count an order that has hit another node.
+Assessment observe_failure(ClusterMonitor& monitor, const std::string& node) {
+    monitor.await_steady(2 * monitor.settling(), [&] { monitor.refresh(); });
+    for (const std::string& peer : monitor.latest().missing) {
+        if (peer != node) return assess_power_off(node, "", monitor.latest());
+    }
+    return {Grade::failed, "no device has confirmed the power-off"};
+}
+
 void await_power_on(const StepContext& step, const std::string& node) {
     const Damage known = step.monitor.log().damage();
     const auto watch = [&] {
@@ -74,9 +83,11 @@ Assessment power_cycle(const StepContext& step, const std::string& node) {
                     check);
     const wire::Exit code = step.console.run_inquest(
         {"fence", "test", node, "--for-real", "--yes", "--timeout", step.command.life.timeout});
-    Assessment result{Grade::failed, "no device has confirmed the power-off"};
-    if (code == wire::Exit::degraded) result = {Grade::partial, "fenced, but not by a power-off"};
-    if (code == wire::Exit::healthy) result = observe_power_off(step.monitor, node);
+    Assessment result{Grade::partial, "fenced, but not by a power-off"};
+    if (code == wire::Exit::healthy)
+        result = observe_power_off(step.monitor, node);
+    else if (code != wire::Exit::degraded)
+        result = observe_failure(step.monitor, node);
     if (result.grade != Grade::proven) {
         step.checkpoint(result, check);
         step.console.write(assessment_text(result));

@@ -156,8 +156,11 @@ Assessment assess_power_off(const std::string& node, const std::string& devices,
     if (wrong.empty())
         return {Grade::proven,
                 fmt::format("{} powered {} off, and only its heartbeats ended", devices, node)};
-    return {Grade::failed, fmt::format("{} reported {} off, but {}; check the address and the plug",
-                                       devices, node, listing(wrong))};
+    const std::string answer = devices.empty()
+                                   ? "the power-off does not count:"
+                                   : fmt::format("{} reported {} off, but", devices, node);
+    return {Grade::failed,
+            fmt::format("{} {}; check the address and the plug", answer, listing(wrong))};
 }
 
 }  // namespace inquest::cli::drill
