@@ -13,7 +13,11 @@ from ticker import Tick, last_tick, twins
 
 QUIET = 1.0  # a guest that has not ticked for this long does not tick, also on a busy machine
 # After a boot the hook holds unguarded domains back until the node has heard from its cluster.
-HOLD_IS_OVER = "test -e /run/inquest/caught-up -o ! -e /var/lib/inquest/guarded"
+# The release that `./dev upgrade` starts from holds none.
+HOLD_IS_OVER = (
+    "test -e /run/inquest/caught-up -o ! -e /var/lib/inquest/guarded"
+    " || inquest --version | grep -qF 0.5.0"
+)
 
 
 def virsh(lab: Lab, node: str, *words: str) -> Output:
