@@ -39,7 +39,7 @@ fuzz_sources(events heartbeat/incidents history_exchange old_sentences vm_histor
 fuzz_sources(events heartbeat/incidents downtime event faults headline incident past silence
              timeline vm_availability)
 
-fuzz_sources(fence_agent fence agent_call agent_metadata identity_call output_keep secrets_file)
+fuzz_sources(fence_agent fence agent_call agent_metadata ipmi_call output_keep secrets_file)
 fuzz_sources(fence_agent heartbeat cli/text/redaction)
 target_link_libraries(fuzz_fence_agent PRIVATE pugixml)
 
