@@ -6,8 +6,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <charconv>
 #include <optional>
-#include <sstream>
 
 namespace inquest::vmguard {
 namespace {
@@ -23,15 +23,29 @@ struct Note {
     std::string_view definition;
 };
 
+std::string_view take_word(std::string_view& line) {
+    line.remove_prefix(std::min(line.find_first_not_of(' '), line.size()));
+    const std::string_view word = line.substr(0, line.find(' '));
+    line.remove_prefix(word.size());
+    return word;
+}
+
+bool take_number(std::string_view& line, std::uint64_t& number) {
+    const std::string_view digits = take_word(line);
+    return std::from_chars(digits.data(), digits.data() + digits.size(), number).ec == std::errc();
+}
+
 std::optional<Note> parse_note(std::string_view text) {
     const std::size_t end = text.find(note_head_end);
     if (!text.starts_with(note_head) || end == text.npos || end < note_head.size())
         return std::nullopt;
-    std::istringstream words(std::string(text.substr(note_head.size(), end - note_head.size())));
-    Note note;
-    if (!(words >> note.node >> note.epoch)) return std::nullopt;
-    for (AgreedDisk disk; words >> disk.disk >> disk.storage >> disk.shareable;)
+    std::string_view line = text.substr(note_head.size(), end - note_head.size());
+    Note note{.node = std::string(take_word(line))};
+    if (!take_number(line, note.epoch)) return std::nullopt;
+    for (AgreedDisk disk; take_number(line, disk.disk) && take_number(line, disk.storage);) {
+        disk.shareable = take_word(line) == "1";
         note.disks.push_back(disk);
+    }
     note.definition = text.substr(end + note_head_end.size());
     return note;
 }
