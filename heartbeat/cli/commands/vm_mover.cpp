@@ -88,7 +88,7 @@ bool Mover::confirm_restarts(const std::vector<Move>& moves) {
     for (const Move& move : moves) {
         if (move.restart_reason.empty() || restartable_.contains(move.uuid)) continue;
         if (forbids_restart(command_, move.restart_reason)) {
-            // Without terms the ledger would restart the VM all the same.
+            // Without terms the ledger would still restart the VM.
             if (!has_terms_) return false;
             continue;
         }
