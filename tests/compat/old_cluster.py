@@ -248,7 +248,7 @@ def series(text: str) -> set[str]:
     return found
 
 
-def metrics(release: Path, _: Lab) -> Iterator[str]:
+def metrics(release: Path, lab: Lab) -> Iterator[str]:
     today = monitoring.get(monitoring.address("n1"), "/metrics")[1].decode()
     yield from sorted(series((release / "metrics.txt").read_text()) - series(today))
 
@@ -262,7 +262,7 @@ def served(route: str) -> str:
     return f"{route} {answer.status} {answer.getheader('Content-Type')}"
 
 
-def routes(release: Path, _: Lab) -> Iterator[str]:
+def routes(release: Path, lab: Lab) -> Iterator[str]:
     for line in (release / "routes.txt").read_text().splitlines():
         if (today := served(line.split()[0])) != line:
             yield today
