@@ -176,6 +176,16 @@ TEST_CASE("proxmox: the lock of a stopped guest holds until its node is off or c
     CHECK(is_stale(file));
 }
 
+TEST_CASE("proxmox: the lock of a rollback holds although no guard has noted it") {
+    GuestFile file{.node = "n2", .is_quorate = true, .lock = "rollback", .changed_seconds = 500};
+    file.is_node_fenced = true;  // by self-fencing
+    CHECK_FALSE(is_stale(file));
+
+    SUBCASE("a power-off or a storage cut") { file.has_node_lost_disks = true; }
+    SUBCASE("a new boot") { file.dead_lock = lock_note(file); }
+    CHECK(is_stale(file));
+}
+
 TEST_CASE("proxmox: a node notes its lock on a guest that it does not own") {
     FakeGuest guest;
     guest.file.lock = "rollback";

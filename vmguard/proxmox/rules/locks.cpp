@@ -35,12 +35,14 @@ bool is_locked(const GuestFile& file) { return !file.lock.empty() && file.lock !
 
 /// A guest that was never completely created must not run. A migration has ended with its
 /// ownership. `pct mount` needs no owner, but a node that keeps the mount without a lease is reset.
-/// Any other task on an unowned guest outlasts its node's self-fencing.
+/// Any other task on an unowned guest outlasts its node's self-fencing. So does a rollback, which
+/// stops the guest before it locks it.
 bool is_stale(const GuestFile& file) {
     if (file.lock == "create") return false;
     if (file.lock == "migrate" || file.dead_lock == lock_note(file)) return true;
     if (file.lock == "mounted") return file.is_node_fenced;
-    const bool is_unowned = file.was_stopped || file.dead_lock == unowned_lock_note(file);
+    const bool is_unowned =
+        file.was_stopped || file.lock == "rollback" || file.dead_lock == unowned_lock_note(file);
     return !file.is_node_online && (!is_unowned || file.has_node_lost_disks);
 }
 
