@@ -255,7 +255,7 @@ void examine_evidence(const Survey& cluster, vmguard::Examined vm, const Assessm
     if (!vm.terms.are_binding) return;
     vm.terms = terms_in(cluster, id_of(vm.uuid), vm.terms);
     const auto find = [&](const std::set<Place>& places) {
-        return found_disks(places, vm.terms, evidence::examination_patience);
+        return found_disks(cluster, places, vm.terms, evidence::examination_patience);
     };
     std::vector<domain::FoundDisk> disks = find(now.places);
     std::set<Place> pending;

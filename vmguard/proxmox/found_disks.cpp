@@ -9,14 +9,14 @@ domain::DiskTerms terms_in(const Survey& cluster, const std::string& id, domain:
     return terms;
 }
 
-std::vector<domain::FoundDisk> found_disks(const std::set<Place>& places,
+std::vector<domain::FoundDisk> found_disks(const Survey& cluster, const std::set<Place>& places,
                                            const domain::DiskTerms& terms, Duration patience) {
     evidence::DiskFinder finder(terms, patience);
     std::vector<domain::FoundDisk> found;
     for (const Place& place : places) {
         const auto add = [&](domain::FoundDisk disk) {
-            disk.is_vouched =
-                place.is_mounted_by_proxmox && disk.reach == domain::FoundDisk::Reach::shared;
+            disk.is_vouched = disk.reach == domain::FoundDisk::Reach::shared &&
+                              is_mounted_by_proxmox(cluster, place.source.path);
             found.push_back(std::move(disk));
         };
         add(place.volume_group.empty() ? finder.disk(place.source)

@@ -15,7 +15,7 @@ namespace inquest::proxmox {
 domain::DiskTerms terms_in(const Survey& cluster, const std::string& id, domain::DiskTerms terms);
 
 /// With the base images. `patience`: for the content of a local one.
-std::vector<domain::FoundDisk> found_disks(const std::set<Place>& places,
+std::vector<domain::FoundDisk> found_disks(const Survey& cluster, const std::set<Place>& places,
                                            const domain::DiskTerms& terms, Duration patience);
 
 }  // namespace inquest::proxmox

@@ -279,7 +279,7 @@ class ProxmoxHypervisor final : public vmguard::Hypervisor {
     DiskSearch disk_search(const std::string& definition) const override {
         return [context = context_, id = domain::parse_summary(definition).id] {
             const Survey cluster = context->view(Instant(), Duration::zero()).cluster;
-            return found_disks(assess(cluster, id).places, {}, evidence::start_patience);
+            return found_disks(cluster, assess(cluster, id).places, {}, evidence::start_patience);
         };
     }
 

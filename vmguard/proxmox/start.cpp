@@ -115,8 +115,8 @@ class Start {
         if (!request_.terms.are_binding) return finished(std::nullopt);
         vmguard::ActionRequest start = request_;
         start.terms = terms_in(cluster, id_, start.terms);
-        return check_disks(start, found_disks(assess_next_start(cluster, id_).places, start.terms,
-                                              evidence::start_patience));
+        return check_disks(start, found_disks(cluster, assess_next_start(cluster, id_).places,
+                                              start.terms, evidence::start_patience));
     }
 
     vmguard::ActionResult finished(const std::optional<Error>& error) const {

@@ -171,10 +171,12 @@ def test_the_target_of_a_migration_vanishes(lab: Lab) -> None:
 
 @needs(nodes=2, vms=1, proxmox=True, members="ledger", slow=True)
 def test_an_edit_moves_with_the_file_of_a_stopped_container(lab: Lab) -> None:
+    with (proxmox.store(lab.name) / "storage.cfg").open("a") as storages:
+        storages.write("\nnfs: nas\n\tpath /srv\n")
     guard(lab, "n1")
     lab.must("n1", "pct", "shutdown", "101")
     expect_stays_off(lab)
-    lab.must("n1", "pct", "set", "101", "--memory", "24")
+    lab.must("n1", "pct", "set", "101", "--memory", "24", "--mp0", "/srv,mp=/srv,shared=1")
     await_words(lab, "n2", SHOW, "edited on n1")
     lab.must("n1", "pct", "migrate", "101", "n2")
     lab.must("n2", "pct", "start", "101")

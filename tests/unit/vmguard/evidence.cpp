@@ -236,5 +236,17 @@ TEST_CASE("evidence: on Proxmox VE every volume that is only called shared needs
                     true) == std::vector<std::string>{"/data/images/200/a.raw", "/home", "vg0"});
 }
 
+TEST_CASE("evidence: a folder below a share that Proxmox VE mounts lies on that share") {
+    proxmox::Survey cluster;
+    cluster.self = "n1";
+    cluster.storages = proxmox::parse_sections(
+        "cephfs: fs\n\tpath /mnt/pve/fs\n\nnfs: far\n\tpath /mnt/pve/far\n\tnodes n2\n\n"
+        "dir: data\n\tpath /data\n\tshared 1\n\tis_mountpoint 1\n");
+    for (const char* path : {"/mnt/pve/fs", "/mnt/pve/fs/media"})
+        CHECK(proxmox::is_mounted_by_proxmox(cluster, path));
+    for (const char* path : {"", "/mnt/pve/fs2", "/mnt/pve/far/media", "/data/media"})
+        CHECK_FALSE(proxmox::is_mounted_by_proxmox(cluster, path));
+}
+
 }  // namespace
 }  // namespace inquest::evidence::evidence_test

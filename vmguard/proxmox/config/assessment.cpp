@@ -99,15 +99,12 @@ domain::Disk host_disk(const std::string& drive, const Keys& options, const Keys
 
 /// A storage without a path or a volume group asks a server that storage.cfg names for all nodes.
 void add_place(const Keys& storage, const std::string& volume, Assessment& vm) {
-    const std::string type = value_of(storage, "type");
     const Source source = host_source(storage, volume);
     if (!is_shared_storage(storage)) return;
     if (storage.contains("vgname"))
         vm.places.insert({.volume_group = storage.at("vgname")});
     else if (!source.path.empty())
-        vm.places.insert(
-            {.source = source,
-             .is_mounted_by_proxmox = type == "nfs" || type == "cifs" || type == "cephfs"});
+        vm.places.insert({.source = source});
 }
 
 void add_local_resource(const std::string& name, Assessment& vm) {
@@ -388,6 +385,14 @@ std::string mount_point(const Keys& storage) {
     const bool is_mount = type == "nfs" || type == "cifs" || type == "cephfs" ||
                           type == "glusterfs" || is_on(storage, "is_mountpoint");
     return is_mount ? value_of(storage, "path") : "";
+}
+
+bool is_mounted_by_proxmox(const Survey& cluster, const std::string& path) {
+    return std::ranges::any_of(cluster.storages, [&](const auto& one) {
+        const std::string type = value_of(one.second, "type"), mount = mount_point(one.second);
+        return (type == "nfs" || type == "cifs" || type == "cephfs") && !mount.empty() &&
+               (path + "/").starts_with(mount + "/") && !storage_denial(cluster, one.first);
+    });
 }
 
 domain::Defect ha_conflict(const Survey& cluster, const std::string& id) {

@@ -17,8 +17,7 @@ namespace inquest::proxmox {
 /// something else under that name.
 struct Place {
     domain::Source source{};
-    std::string volume_group{};          ///< instead of a source
-    bool is_mounted_by_proxmox = false;  ///< from the server that storage.cfg names for all nodes
+    std::string volume_group{};  ///< instead of a source
 
     friend auto operator<=>(const Place&, const Place&) = default;
 };
@@ -57,6 +56,8 @@ bool is_cached(const domain::Disk& disk);
 
 /// The folder that must be mounted for this storage; empty: none.
 std::string mount_point(const Keys& storage);
+/// True if the path lies on a share that this node mounts from the server that storage.cfg names.
+bool is_mounted_by_proxmox(const Survey& cluster, const std::string& path);
 
 domain::Defect ha_conflict(const Survey& cluster, const std::string& id);
 
