@@ -253,15 +253,16 @@ void examine_huge_pages(const Guest& guest, const Assessment& now, const Assessm
 void examine_evidence(const Survey& cluster, vmguard::Examined vm, const Assessment& now,
                       const Assessment& next, wire::Preflight& preflight) {
     if (!vm.terms.are_binding) return;
-    vm.terms = terms_in(cluster, id_of(vm.uuid), vm.terms);
+    const std::string id = id_of(vm.uuid);
     const auto find = [&](const std::set<Place>& places) {
         return found_disks(cluster, places, vm.terms, evidence::examination_patience);
     };
     std::vector<domain::FoundDisk> disks = find(now.places);
+    vm.terms = terms_in(cluster, id, vm.terms, disks);
     std::set<Place> pending;
     std::ranges::set_difference(next.places, now.places, std::inserter(pending, pending.end()));
     for (const domain::FoundDisk& disk : find(pending)) {
-        if (const auto why = domain::objection_to(disk, vm.terms))
+        if (const auto why = domain::objection_to(disk, terms_in(cluster, id, vm.terms, {disk})))
             preflight.faults.push_back(
                 {What::start_only, "after a pending change, " + why->what, vm.uuid, why->remedy});
         else

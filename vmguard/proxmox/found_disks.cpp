@@ -2,10 +2,20 @@
 
 #include "vmguard/evidence/disk_finder.hpp"
 
+#include <algorithm>
+
 namespace inquest::proxmox {
 
-domain::DiskTerms terms_in(const Survey& cluster, const std::string& id, domain::DiskTerms terms) {
-    terms.is_home = terms.is_home || (!terms.has_home && cluster.guest(id).node == cluster.self);
+domain::DiskTerms terms_in(const Survey& cluster, const std::string& id, domain::DiskTerms terms,
+                           const std::vector<domain::FoundDisk>& disks) {
+    const auto is_new_and_local = [&](const domain::FoundDisk& disk) {
+        return disk.reach == domain::FoundDisk::Reach::local &&
+               terms.answers(disk.subject).empty() && disk.answers.empty();
+    };
+    if (cluster.guest(id).node == cluster.self)
+        terms.is_home = terms.is_home || !terms.has_home;
+    else if (std::ranges::any_of(disks, is_new_and_local))
+        terms.is_home = false;
     return terms;
 }
 

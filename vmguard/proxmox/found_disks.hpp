@@ -11,8 +11,10 @@
 
 namespace inquest::proxmox {
 
-/// A guest that has never run under Inquest is at home where its file is.
-domain::DiskTerms terms_in(const Survey& cluster, const std::string& id, domain::DiskTerms terms);
+/// A guest that has never run under Inquest is at home where its file is. A local disk without
+/// evidence ties a guest to that node too, because an edit there may have added it.
+domain::DiskTerms terms_in(const Survey& cluster, const std::string& id, domain::DiskTerms terms,
+                           const std::vector<domain::FoundDisk>& disks);
 
 /// With the base images. `patience`: for the content of a local one.
 std::vector<domain::FoundDisk> found_disks(const Survey& cluster, const std::set<Place>& places,

@@ -114,9 +114,10 @@ class Start {
     vmguard::ActionResult check_evidence(const Survey& cluster) const {
         if (!request_.terms.are_binding) return finished(std::nullopt);
         vmguard::ActionRequest start = request_;
-        start.terms = terms_in(cluster, id_, start.terms);
-        return check_disks(start, found_disks(cluster, assess_next_start(cluster, id_).places,
-                                              start.terms, evidence::start_patience));
+        const auto disks = found_disks(cluster, assess_next_start(cluster, id_).places, start.terms,
+                                       evidence::start_patience);
+        start.terms = terms_in(cluster, id_, start.terms, disks);
+        return check_disks(start, disks);
     }
 
     vmguard::ActionResult finished(const std::optional<Error>& error) const {

@@ -6,6 +6,7 @@
 #include "vmguard/evidence/marks.hpp"
 #include "vmguard/evidence/shares.hpp"
 #include "vmguard/proxmox/config/assessment.hpp"
+#include "vmguard/proxmox/found_disks.hpp"
 #include "vmguard/rules/enrollment.hpp"
 
 #include <doctest/doctest.h>
@@ -246,6 +247,21 @@ TEST_CASE("evidence: a folder below a share that Proxmox VE mounts lies on that 
         CHECK(proxmox::is_mounted_by_proxmox(cluster, path));
     for (const char* path : {"", "/mnt/pve/fs2", "/mnt/pve/far/media", "/data/media"})
         CHECK_FALSE(proxmox::is_mounted_by_proxmox(cluster, path));
+}
+
+TEST_CASE("evidence: a local folder that was added on another node is not the last node's") {
+    proxmox::Survey cluster;
+    cluster.self = "n1";
+    const auto admits = [&](const char* filed_on, const FoundDisk& disk, const DiskTerms& terms) {
+        cluster.guests["200"].node = filed_on;
+        return is_agreed(disk, proxmox::terms_in(cluster, "200", terms, {disk}));
+    };
+    const DiskTerms none = at_home({.are_binding = true, .node = "n1"});
+    const FoundDisk local = found(Reach::local);
+    CHECK(admits("n1", local, none));
+    CHECK_FALSE(admits("n2", local, none));
+    CHECK(admits("n2", local, at_home(on("n1", local))));
+    CHECK(admits("n2", found(Reach::shared, {1}), none));
 }
 
 }  // namespace
