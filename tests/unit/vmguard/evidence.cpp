@@ -237,6 +237,14 @@ TEST_CASE("evidence: on Proxmox VE every volume that is only called shared needs
                     true) == std::vector<std::string>{"/data/images/200/a.raw", "/home", "vg0"});
 }
 
+TEST_CASE("evidence: a ZFS pool that is called shared is each node's own") {
+    proxmox::Survey cluster;
+    cluster.storages = proxmox::parse_sections("zfspool: tank\n\tpool tank\n\tshared 1\n");
+    cluster.guests["200"] = {"n1", false, proxmox::parse_vm_file("scsi0: tank:vm-200-disk-0\n")};
+    cluster.guests["201"] = {"n1", true, proxmox::parse_vm_file("rootfs: tank:subvol-201-0\n")};
+    for (const char* id : {"200", "201"}) CHECK(proxmox::assess(cluster, id).ties.size() == 1);
+}
+
 TEST_CASE("evidence: a folder below a share that Proxmox VE mounts lies on that share") {
     proxmox::Survey cluster;
     cluster.self = "n1";

@@ -131,12 +131,13 @@ void add_drive(const Survey& cluster, const std::string& drive, const Keys& opti
     const std::string name = is_path ? "" : file.substr(0, file.find(':'));
     const Keys storage = cluster.storages.contains(name) ? cluster.storages.at(name) : Keys();
     if (!is_path) vm.storages.insert(name);
-    const bool is_local = !is_path && !is_shared_storage(storage);
+    const std::string type = value_of(storage, "type");
+    // Each node opens a ZFS pool of its own, whatever `shared` says.
+    const bool is_local = !is_path && (!is_shared_storage(storage) || type == "zfspool");
     if (is_local)
         vm.ties.push_back(
             {drive + " (" + file + ") is not on shared storage" + replication_note(storage),
              "move it with `qm disk move`"});
-    const std::string type = value_of(storage, "type");
     const Source on_host = host_source(storage, file.substr(file.find(':') + 1));
     if (!is_local && on_host.kind == Source::Kind::file &&
         (type == "dir" || type == "nfs" || type == "cifs"))
