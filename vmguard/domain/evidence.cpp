@@ -90,9 +90,14 @@ std::optional<Defect> lack_of_proof(const FoundDisk& disk) {
     return Defect{disk.name + " is on this node alone", "move it to storage that all nodes share"};
 }
 
-std::vector<DiskEvidence> evidence_of(const std::vector<FoundDisk>& disks,
-                                      const std::string& node) {
-    return renewed_evidence(disks, {.node = node});
+std::vector<DiskEvidence> evidence_of(const std::vector<FoundDisk>& disks, const std::string& node,
+                                      std::vector<DiskEvidence> before) {
+    for (const FoundDisk& disk : disks) {
+        if (disk.reach == Reach::absent) continue;
+        const std::uint64_t subject = digest_of(disk.subject);
+        std::erase_if(before, [&](const DiskEvidence& one) { return one.subject == subject; });
+    }
+    return renewed_evidence(disks, {.evidence = std::move(before), .node = node});
 }
 
 std::vector<DiskEvidence> renewed_evidence(const std::vector<FoundDisk>& disks,

@@ -62,8 +62,9 @@ std::optional<Defect> objection_to(const std::vector<FoundDisk>& disks, const Di
 /// Why no other node could ever prove that it has this disk; nothing if one could.
 std::optional<Defect> lack_of_proof(const FoundDisk& disk);
 
-/// The evidence for `inquest vm guard`.
-std::vector<DiskEvidence> evidence_of(const std::vector<FoundDisk>& disks, const std::string& node);
+/// The evidence for `inquest vm guard`. A disk that is absent keeps what it had `before`.
+std::vector<DiskEvidence> evidence_of(const std::vector<FoundDisk>& disks, const std::string& node,
+                                      std::vector<DiskEvidence> before = {});
 
 /// The evidence that the owner of a running VM proposes. A name may lead elsewhere by now than the
 /// disk that QEMU has open, so a disk that contradicts the agreed evidence does not replace it.

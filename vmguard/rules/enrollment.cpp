@@ -120,7 +120,7 @@ void add_evidence(const Enrollment& enrollment, const std::vector<domain::FoundD
             problem = domain::objection_to(disk, terms);
         if (problem) answer.problems.push_back(problem->what + ": " + problem->remedy);
     }
-    answer.evidence = domain::evidence_of(disks, enrollment.terms.node);
+    answer.evidence = domain::evidence_of(disks, terms.node, terms.evidence);
 }
 
 }  // namespace inquest::vmguard

@@ -119,6 +119,19 @@ TEST_CASE("evidence: `vm guard` replaces an agreed disk only where the VM ran la
     CHECK(problems(at_home(on("n1", found(Reach::shared, {1})))) == 0);
 }
 
+TEST_CASE("evidence: `vm guard` forgets no disk that its node lacks") {
+    const DiskTerms terms = on("n2", found(Reach::shared, {1}));
+    const auto after = [&](const FoundDisk& disk) {
+        wire::VmLookupResult answer;
+        vmguard::add_evidence({.agreed = std::vector<AgreedDisk>(), .terms = at_home(terms)},
+                              {disk}, answer);
+        return answer.evidence;
+    };
+    CHECK(after({"/srv/web", "/srv/web"}) == terms.evidence);
+    const FoundDisk replaced = found(Reach::shared, {2}), moved{"/b", "/b", Reach::shared, {3}};
+    for (const FoundDisk& disk : {replaced, moved}) CHECK(after(disk) == on("n2", disk).evidence);
+}
+
 Share share_at(const char* path) {
     std::istringstream mounts(
         "20 1 8:1 / / rw - ext4 /dev/sda1 rw\n"
