@@ -59,15 +59,13 @@ bool is_agreed(const FoundDisk& disk, const DiskTerms& terms) {
 std::optional<Defect> objection_to(const FoundDisk& disk, const DiskTerms& terms) {
     if (disk.reach == Reach::absent || is_agreed(disk, terms)) return std::nullopt;
     if (!disk.defect.what.empty()) return disk.defect;
-    if (!terms.has_home && terms.evidence.empty() && !lack_of_proof(disk))
+    if (terms.answers(disk.subject).empty() && !lack_of_proof(disk))
         return Defect{disk.name + " is not known to be the VM's own",
-                      "run `inquest vm guard` again on a node that has the VM's disks"};
+                      "start the VM where it ran last, or run `inquest vm guard` again on a node "
+                      "that has its newest data"};
     if (disk.reach == Reach::local)
         return Defect{disk.name + " is on this node's local storage",
                       "connect the storage that has the VM's disk; a copy lacks its newest data"};
-    if (terms.answers(disk.subject).empty())
-        return Defect{disk.name + " is not known to be the VM's own",
-                      "start the VM where it ran last, or run `inquest vm guard` there"};
     if (disk.reach == Reach::copied)
         return Defect{disk.name + " has other content on this node than the agreed one",
                       "keep the base image on storage that all nodes share"};
