@@ -62,6 +62,15 @@ def test_the_hook_goes_with_its_package(root):
     assert "conffiles" not in output("dpkg-deb", "--info", guard)
 
 
+def test_the_hook_holds_no_domain_under_the_daemon_of_an_older_release(tmp_path):
+    script = (ROOT / "packaging/debian/inquest-guardd.preinst").read_text()
+    script = script.replace("/run/inquest", str(tmp_path))
+    output("sh", "-c", script, "preinst", "upgrade", "0.6.0", "0.6.1")
+    assert not (tmp_path / "caught-up").exists()
+    output("sh", "-c", script, "preinst", "upgrade", "0.5.0", "0.6.0")
+    assert (tmp_path / "caught-up").exists()
+
+
 def test_help_and_man_pages_agree(root):
     for program in root.glob("usr/*bin/*"):
         page = output("man", "-M", root / "usr/share/man", program.name, MANWIDTH="500")
