@@ -287,8 +287,9 @@ wire::VmGoal goal_of(const ClusterState& state, const GuardedVm& vm, const ThisB
         return is_moving_to(vm, here.self) ? Goal::arrive : Goal::foreign;
     if (vm.owner->incarnation != here.incarnation) return Goal::stop;
     if (vm.is_claimed) return Goal::stop;
-    // Maintenance spares only a node that owns nothing. The VM keeps its memory without an owner.
-    if (keeps_sleeping(state, vm) && state.member(here.self)->maintenance == Maintenance::on)
+    // Maintenance spares a drained node only if it owns nothing. A released VM keeps its memory.
+    const AgreedMember* node = state.member(here.self);
+    if (keeps_sleeping(state, vm) && node->maintenance == Maintenance::on && !node->keeps_vms)
         return Goal::stop;
     // A co-owner inherits a VM even if it does not reach the newest disks.
     if (vm.drift.what != VmDrift::What::none && vm.drift.member != here.self) return Goal::stop;

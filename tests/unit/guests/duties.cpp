@@ -109,6 +109,19 @@ TEST_CASE("duties: what a VM is to this boot") {
     }
 }
 
+TEST_CASE("duties: --keep-vms stops no VM that level 4 still lists as hibernated") {
+    VmsTold told;
+    told.accept(LevelSet{4, "0.5"});
+    told.accept(guarded(1));
+    told.accept(given(1, 1));
+    told.accept(failed(1, 1, 100, VmFailure::What::saved));
+    told.accept(MaintenanceSet{id(1), Maintenance::on, true});
+    told.accept(LevelSet{5, "0.6"});
+    CHECK(word(goal_of(told.told.state, told.vm(1), n1)) == "run");
+    told.accept(MaintenanceSet{id(1), Maintenance::on, false});
+    CHECK(word(goal_of(told.told.state, told.vm(1), n1)) == "stop");
+}
+
 TEST_CASE("duties: all VMs are named, with their owner and what they are started from") {
     VmsTold told = with_one();
     VmSettings paused = vm_settings();
