@@ -280,7 +280,9 @@ void Reconciler::observe_end(Entry& entry, End end, const Clocks& now) {
 /// The ledger keeps saved memory and a claim until it learns that the guest has begun.
 void Reconciler::follow_rest(LocalVm& vm, const Clocks& now) {
     if (!vm.desired || !is_ours(*vm.desired)) return;
-    if (vm.is_active() && surely_executes(vm)) vm.has_run_since_save = true;
+    // A guest that was saved while paused is restored paused, which uses up its image too.
+    if (vm.is_active() && (surely_executes(vm) || !vm.actual->has_saved_memory))
+        vm.has_run_since_save = true;
     if (!vm.is_active() && vm.in<phase::Stopped>() && has_current_memory(vm))
         vm.apply(event::SeenSaved{});
     if (is_pending(vm, What::started)) return;

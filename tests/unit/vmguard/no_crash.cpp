@@ -181,6 +181,19 @@ TEST_CASE("no crash: a new ownership restores the memory that the ledger has on 
     CHECK(node.reports() == std::vector{What::started});
 }
 
+TEST_CASE("no crash: a guest that is restored paused is no longer hibernated") {
+    Owner node;
+    node.ends(End::saved);
+    node.duty.failures_acked = 1;
+    node.adjust = [](wire::DesiredVm& duty) { duty.has_memory = duty.is_saved = true; };
+    node.wait(2s);
+    REQUIRE(node.reports().empty());
+    node.run_state = RunState::paused;
+    node.end = {};
+    node.wait(2s);
+    CHECK(node.reports() == std::vector{What::started});
+}
+
 TEST_CASE("no crash: the backup of a stopped VM waits for its claim, which then ends") {
     GuardWorld node;
     node.duty.level = 5;
