@@ -88,8 +88,8 @@ struct Reachability {
     bool awaits_reconnection = false;
     /// Members that exchange heartbeats with this node both ways, so that grants need no relay.
     FixedVector<MemberId, members_max> direct{};
-    /// Members that any member of this partition hears, this node included. Of a condemned member
-    /// only the condemned boot counts. Empty while this node has no current verdicts.
+    /// Members that any member of this partition hears, this node included. A later boot than the
+    /// ledger's does not count. While this node stalls, the current views stand in for verdicts.
     FixedVector<MemberId, members_max> heard_by_any{};
 
     friend bool operator==(const Reachability&, const Reachability&) = default;
