@@ -82,6 +82,7 @@ def measure(report: Report, binaries: str, case: Case, kills: int) -> None:
             vms=1,
             members="ledger",
             profile=case.profile,
+            ipmi=True,
             off_seconds=case.off_seconds,
             status_seconds=case.status_seconds,
             proxmox=case.proxmox,
