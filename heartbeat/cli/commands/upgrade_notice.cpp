@@ -51,6 +51,10 @@ std::vector<std::string> upgrade_notices(const ClusterState& state,
     ClusterState renewed = state;
     for (const std::string& change : renew_settings(renewed, supported_level))
         lines.push_back(fmt::format("note: {}, {}", at_the_end, change));
+    if (state.recovery && state.recovery != renewed.recovery)
+        lines.emplace_back(
+            "note: that also overrides what you have turned off in [recovery]; to keep it off, "
+            "push it again after the upgrade");
     for (const AgreedMember& member : renewed.members) {
         if (member.role == Role::witness) continue;
         if (has_device_level(state.member(member.id)->fence) && !has_device_level(member.fence))

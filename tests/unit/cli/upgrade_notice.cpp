@@ -53,5 +53,14 @@ TEST_CASE("an upgrade names the settings that will change") {
           "note: once all nodes run 0.6, a power-off of n3 needs all outlets");
 }
 
+TEST_CASE("an upgrade says how to keep a remedy off that was chosen so") {
+    ClusterState state = cluster_with(plan({"bmc-n3"}));
+    state.recovery->power_on = false;
+    CHECK(said_on(1, state).find("new defaults power_on = true") != std::string::npos);
+    CHECK(said_on(1, state).ends_with("push it again after the upgrade"));
+    state.recovery.reset();
+    CHECK(said_on(1, state).ends_with("power_on = true"));
+}
+
 }  // namespace
 }  // namespace inquest::cli::upgrade_notice_test
