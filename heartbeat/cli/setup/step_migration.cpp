@@ -27,8 +27,8 @@ bool wants_managed_tls(const Session& session) {
         "libvirt TLS certificates for it, and renew them. Allow TCP port 16514 between the hosts "
         "only.");
     tell(
-        "Whoever has the cluster key, as a witness and a token do, can then control libvirt "
-        "through that port. libvirtd restarts once. The VMs keep running.");
+        "Any holder of the cluster key, such as a witness, can then control libvirt through that "
+        "port. libvirtd restarts once. The VMs keep running.");
     return session.offers("live_migration", "Set up live migration?");
 }
 
