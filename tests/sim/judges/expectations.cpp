@@ -186,14 +186,18 @@ void Expectations::expect_vm(const World& world, const Event& event, std::size_t
     const std::string is = vm_state(world, vm);
     if (vm > world.vms() && is == "stopped")
         return violate(world, event, "expect", fmt::format("there is no {}", vm_name(vm)));
+    if (is == event.word && is == "paused") expected_pauses_.insert(vm);
     if (is == event.word || (event.word == vm_words[0] && is.starts_with(event.word))) return;
     violate(world, event, "expect",
             fmt::format("{} is {}, expected {}", vm_name(vm), is, event.word));
 }
 
 void Expectations::never_vm(const World& world, const Event& event, std::size_t vm) {
+    const bool forbids_pause = event.word == "stopped" && !expected_pauses_.contains(vm);
     for (const Done& done : done_) {
-        if (done.vm != vm || done.word != event.word) continue;
+        const bool is_forbidden =
+            done.word == event.word || (forbids_pause && done.word == "paused");
+        if (done.vm != vm || !is_forbidden) continue;
         violate(world, event, "never",
                 fmt::format("{} was {} at {:.3f}s", vm_name(vm), done.word,
                             std::chrono::duration<double>(done.when.time_since_epoch()).count()));

@@ -5,6 +5,7 @@
 #include "tests/sim/world/watcher.hpp"
 
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -48,6 +49,7 @@ class Expectations : public Watcher {
 
     std::vector<Said> said_;  ///< every verdict and record, once
     std::vector<Done> done_;  ///< all that each VM has ever done, once
+    std::set<std::size_t> expected_pauses_;
 
     std::vector<Violation> violations_;
 };
