@@ -57,15 +57,14 @@ void FenceOracle::agreed(const World& world, std::size_t host, const agreement::
     }
     if (const auto* said = std::get_if<FenceResultRecorded>(&body))
         judge_answer(world, host, *said);
-    if (const auto* said = std::get_if<PowerOffChecked>(&body)) judge_receipt(world, host, *said);
+    if (const auto* said = std::get_if<PowerOffChecked>(&body))
+        judge_receipt(world, host, said->member);
 }
 
 /// No device of another machine gives a receipt.
-void FenceOracle::judge_receipt(const World& world, std::size_t host,
-                                const PowerOffChecked& checked) {
-    const AgreedMember* member =
-        world.host(host).scribe().agreement().state().member(checked.member);
-    const auto place = world.place(checked.member);
+void FenceOracle::judge_receipt(const World& world, std::size_t host, MemberId target) {
+    const AgreedMember* member = world.host(host).scribe().agreement().state().member(target);
+    const auto place = world.place(target);
     if (member == nullptr || !place || !member->condemnation ||
         member->condemnation->receipt != Receipt::power_off)
         return;
@@ -91,10 +90,11 @@ void FenceOracle::judge_answer(const World& world, std::size_t host,
     if (!runs) return;
     const std::string what =
         fmt::format("a device says that {} is off, and it has power", host_name(world, *place));
-    // From level 5 on the answer is no receipt yet, and judge_receipt() follows.
+    // From level 5 on the answer is no receipt yet.
     const bool is_checked =
         world.host(host).scribe().agreement().state().level >= 5 &&
         world.fences().switched(*place, *world.founded().device(part.device)) != *place;
+    if (is_checked) judge_receipt(world, host, answered.member);
     if (has_lying_device(world, *place) || is_checked)
         breaches_.push_back({world.now(), "devices-tell-the-truth", what});
     else

@@ -48,7 +48,7 @@ class FenceOracle : public Watcher {
     Standing* standing(std::uint64_t condemnation);
     bool is_back(const World& world, const Cut& cut);
     void judge_answer(const World& world, std::size_t host, const FenceResultRecorded& answered);
-    void judge_receipt(const World& world, std::size_t host, const PowerOffChecked& checked);
+    void judge_receipt(const World& world, std::size_t host, MemberId target);
     void broken(const World& world, std::string rule, std::string what);
 
     std::vector<Standing> condemned_;
