@@ -74,7 +74,7 @@ void HarmJudge::sampled(const World& world) {
         if (truth_.lease_lapsed(host) == world.now() && !truth_.is_disarmed(host))
             known.lease_enforced = world.now();
         if (world.now() - truth_.lease_renewed(host) >= ordering_takes)
-            unrenewed_[host] = world.now();
+            known.unrenewed = {truth_.lease_renewed(host), world.now()};
         watch_arrivals(world, host);
         watch_shutdown(world, host);
         if (!machine.runs()) continue;
@@ -209,15 +209,21 @@ bool HarmJudge::condemnation_explains(const World& world, std::size_t host,
 
 /// The host gets no lease, and the guest has no disks or writes some that the ledger does not know.
 bool HarmJudge::may_be_about_to_lose(const World& world, std::size_t host, const Harm& harm) const {
-    const Moment unrenewed = unrenewed_.contains(host) ? unrenewed_.at(host) : Moment{};
-    if (unrenewed < harm.ordered - ordering_takes) return false;
+    const Period unrenewed = hosts_.at(host).unrenewed;
     const Hypervisor& hypervisor = hypervisor_at(world, host);
     const Hypervisor::Domain* domain = hypervisor.active_domain(harm.vm);
+    if (domain == nullptr || truth_.state().level < 5 ||
+        unrenewed.end < harm.ordered - ordering_takes)
+        return false;
     const GuardedVm* known = world.host(host).scribe().agreement().state().vms.vm(harm.vm);
-    return domain != nullptr &&
-           (hypervisor.storage_outage().end >= harm.ordered - ordering_takes ||
-            !hypervisor.has_disks(domain->images, world.now()) ||
-            (known != nullptr && images_of(known->settings.definition.text()) != domain->images));
+    if (known != nullptr && images_of(known->settings.definition.text()) != domain->images)
+        return true;
+    // No successor starts after a short gap, or in a disarmed cluster.
+    if (unrenewed.end - unrenewed.begin < truth_.state().timing.condemn_after / 3 ||
+        truth_.is_disarmed(host))
+        return false;
+    return history_.of(harm.vm).at[host].outage.end >= harm.ordered - ordering_takes ||
+           !hypervisor.has_disks(domain->images, world.now());
 }
 
 HarmReason HarmJudge::reason_for(const World& world, std::size_t host, const Harm& harm) {

@@ -42,6 +42,7 @@ class HarmJudge : public Watcher {
     struct OfHost {
         Moment had_vm{};              ///< it owned one, or ran one
         Moment lease_enforced{};      ///< its lease may have been over, and was in force
+        Period unrenewed{};           ///< the last gap between the renewals of its lease
         Moment seemed_in_touch{};     ///< it reached the coordinator, or the others could not tell
         Moment stayed{};              ///< it was not shutting down
         bool has_lost_guard = false;  ///< and no new guard has heard from a daemon
@@ -83,7 +84,6 @@ class HarmJudge : public Watcher {
     Findings& findings_;
     std::optional<std::size_t> coordinator_;  ///< at the last sample
     std::map<std::size_t, OfHost> hosts_;
-    std::map<std::size_t, Moment> unrenewed_;  ///< when a host last lacked a renewal of its lease
     std::map<std::pair<std::size_t, VmUuid>, OfGuest> guests_;
     std::map<agreement::FenceRequestId, Order> orders_;
 };
