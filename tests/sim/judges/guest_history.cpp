@@ -1,5 +1,6 @@
 #include "tests/sim/judges/guest_history.hpp"
 
+#include "tests/sim/world/guard_line.hpp"
 #include "tests/sim/world/vms.hpp"
 
 #include <algorithm>
@@ -20,6 +21,8 @@ constexpr Duration failure_reported = 2min;
 /// The manual's 5 s, less the time between two heartbeats.
 constexpr Duration shortest_network_outage = 4s;
 constexpr Duration longest_retransmission = 2min;
+/// A guard that works with the quorum has withdrawn its marks and notes by then.
+constexpr Duration doubts_end_after = 10s;
 /// The definitions are libvirt's in every world, and so is this default.
 constexpr Duration default_time_to_stop = 1min;
 
@@ -71,6 +74,7 @@ void GuestHistory::sampled(const World& world) {
         for (std::size_t host = 0; host < world.size(); ++host) {
             if (world.host(host).guard() != nullptr) follow(world, uuid, host, record);
         }
+        follow_watch(world, uuid, record);
         if (meets_fault(world, uuid)) record.met_fault = world.now();
         const auto host = record.known.service.host;
         if (record.open_move && host && host == world.place(record.open_move->to)) {
@@ -92,6 +96,26 @@ void GuestHistory::follow_guest(const World& world, const VmUuid& vm, Record& re
     if (!known.home || !shut_down_.contains(*known.home)) known.home = known.service.host;
     if (const auto* domain = hypervisor_at(world, *known.service.host).active_domain(vm))
         known.booted = domain->guest.booted;
+}
+
+void GuestHistory::follow_watch(const World& world, const VmUuid& vm, Record& record) const {
+    const Moment now = world.now();
+    const GuardedVm* agreed = truth_.state().vms.vm(vm);
+    const auto owner = agreed == nullptr ? std::nullopt : owner_of(world, truth_.state(), *agreed);
+    if (!owner || world.host(*owner).guard() == nullptr) {
+        record.unwatched = now;
+        return;
+    }
+    const Host& host = world.host(*owner);
+    const Hypervisor::Domain* domain = hypervisor_at(world, *owner).active_domain(vm);
+    const bool is_in_doubt =
+        (host.runs() && (!host.guard()->runs() || !host.guard_line()->presence())) ||
+        (domain != nullptr && (!domain->mirror.empty() || domain->images != record.images));
+    if (is_in_doubt) record.known.are_disks_certain = false;
+    if (is_in_doubt || truth_.last_ready(*owner) != now || !host.executes(vm, now) ||
+        record.known.at[*owner].disks != Disks::answer)
+        record.unwatched = now;
+    if (now - record.unwatched >= doubts_end_after) record.known.are_disks_certain = true;
 }
 
 bool GuestHistory::has_lower_order(const VmUuid& vm, const VmUuid& other) const {
@@ -167,6 +191,19 @@ void GuestHistory::happened(const World& world, const Event& event) {
     if (event.verb == Verb::qm_startup) {
         for (const std::size_t vm : event.vms)
             vms_.at(vm_uuid(vm)).known.startup = startup_of(event).value();
+    }
+    // The host may fail before the next sample.
+    for (auto& [uuid, record] : vms_) {
+        const auto has_it = [&, &vm = uuid](std::size_t host) {
+            return world.host(host).executes(vm, world.now());
+        };
+        const bool is_changed = (event.verb == Verb::snapshot || event.verb == Verb::pivot) &&
+                                std::ranges::count(event.vms, uuid, vm_uuid) > 0;
+        if (is_changed ||
+            (event.verb == Verb::guard_crash && std::ranges::any_of(event.nodes, has_it))) {
+            record.known.are_disks_certain = false;
+            record.unwatched = world.now();
+        }
     }
     if (event.verb != Verb::stuck_read) return;
     for (auto& [uuid, record] : vms_) {

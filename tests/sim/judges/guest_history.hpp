@@ -54,6 +54,8 @@ class GuestHistory : public Watcher {
         /// A crash has exceeded the `--max-restarts` of that moment, and nobody has asked for a
         /// start since.
         bool has_crashed_too_often = false;
+        /// A guard has watched it on the agreed disks for a while, and nothing has changed since.
+        bool are_disks_certain = false;
         std::size_t restarts = 0;  ///< after true faults, since a person has asked for a start
     };
 
@@ -89,6 +91,7 @@ class GuestHistory : public Watcher {
         Moment migrant_executed{};  ///< the guest of its last migration
         std::optional<AutomaticMove> open_move;
         Moment move_ordered{};
+        Moment unwatched{};  ///< or out of the quorum, or without its disks
     };
     struct HostNetwork {
         std::map<std::size_t, Moment> lost_since;  ///< by path
@@ -97,6 +100,7 @@ class GuestHistory : public Watcher {
 
     void read_ledger(const World& world);
     void follow_guest(const World& world, const VmUuid& vm, Record& record) const;
+    void follow_watch(const World& world, const VmUuid& vm, Record& record) const;
     static void forget_failures(Record& record);
     void follow_network(const World& world, std::size_t host);
     bool meets_fault(const World& world, const VmUuid& vm) const;

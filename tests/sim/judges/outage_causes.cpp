@@ -48,8 +48,11 @@ bool has_doubtful_note(const World& world, const GuardedVm& vm) {
     if (note == world.disk_notes().end() || note->second.empty()) return false;
     // Its first line then names only the node and the epoch.
     const std::string head = note->second.substr(0, note->second.find('\n'));
+    const auto is_elsewhere = [&](const std::string& image) {
+        return std::ranges::count(agreed, storage_of(image), storage_of) == 0;
+    };
     return std::ranges::count(head, ' ') == 3 ||
-           storage_of(images_of(note->second).front()) != storage_of(agreed.front());
+           std::ranges::any_of(images_of(note->second), is_elsewhere);
 }
 
 }  // namespace
@@ -60,10 +63,13 @@ std::optional<Downtime> OutageCauses::cause(const GuardedVm& vm) const {
     if (!truth_.has_quorum()) return Downtime::no_quorum;
     // Only a person can tell which disks are whole after an interrupted block job.
     if (vm.drift.what == VmDrift::What::changing) return Downtime::persons_turn;
+    // A mark or a note without a true doubt behind it excuses nothing.
+    const bool is_certain = guests_.of(vm.uuid).are_disks_certain;
+    if (vm.drift.what == VmDrift::What::unwatched && is_certain) return std::nullopt;
     if (vm.drift.what == VmDrift::What::unwatched &&
         truth_.last_ready(world_.place(vm.drift.member).value_or(0)) != world_.now())
         return Downtime::persons_turn;
-    if (has_doubtful_note(world_, vm)) return Downtime::persons_turn;
+    if (!is_certain && has_doubtful_note(world_, vm)) return Downtime::persons_turn;
     if (guests_.of(vm.uuid).has_crashed_too_often ||
         (guests_.of(vm.uuid).service.lack == Lack::execution &&
          is_locked_by_person(world_, vm.uuid)))
