@@ -52,12 +52,15 @@ bool is_in_step(const World& world, std::size_t place, std::size_t coordinator) 
            world.host(coordinator).scribe().ledger().log().last().value;
 }
 
-/// Can its guard write beside the disks that the cluster would start the VM from?
-bool can_leave_note(const World& world, const Host& host, const VmUuid& vm) {
-    if (!host.runs() || !is_watched(world, host)) return false;
-    const ClusterState& state = host.scribe().agreement().state();
-    if (state.level < 5 || state.vms.vm(vm) == nullptr) return false;
-    const std::string folder = note_folder(images_of(state.vms.vm(vm)->settings.definition.text()));
+/// Can its guard write beside the disks that the cluster would start the VM from? It needs no
+/// daemon for that. `before`: the images before the change.
+bool can_leave_note(const World& world, const Host& host, const VmUuid& vm, const Images& before) {
+    if (!is_watched(world, host)) return false;
+    const ClusterState& state = host.runs() ? host.scribe().agreement().state() : world.founded();
+    const GuardedVm* agreed = state.vms.vm(vm);
+    if (state.level < 5 || agreed == nullptr) return false;
+    const std::string folder =
+        note_folder(host.runs() ? images_of(agreed->settings.definition.text()) : before);
     return !folder.empty() && host.guard()->hypervisor().has_disks({folder}, world.now());
 }
 
@@ -152,7 +155,8 @@ void DiskOracle::watch_windows(const World& world) {
         // A node that comes back without the guest has nothing to report.
         const bool is_over = window.disturbed && !host.executes(vm, world.now());
         if (!is_well || is_over) window.reports_since = world.now();
-        if (is_over || !can_leave_note(world, host, vm)) window.notes_since = world.now();
+        const Images& before = window.older.empty() ? history.newest : window.older.front();
+        if (is_over || !can_leave_note(world, host, vm, before)) window.notes_since = world.now();
         const bool hangs = host.guard()->hypervisor().hangs(world.now());
         if (world.now() - window.reports_since >= commit_time ||
             world.now() - window.notes_since >= (hangs ? commit_time : note_time) ||
