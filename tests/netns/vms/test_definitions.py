@@ -143,7 +143,9 @@ def test_a_silent_libvirt_marks_only_the_vm_that_it_has_changed(lab: Lab) -> Non
     snapshot(lab, "vm1", "/srv/vm1.by.hand")
     hypervisor.send(lab.record(), "n1", "libvirtd", signal.SIGSTOP)
     hypervisor.send(lab.record(), "n1", "inquest-guardd", signal.SIGCONT)
-    await_findings(lab, "n2", "vm1", "changing")
+    # The mark of an unwatched VM is of the same kind.
+    eventually(lambda: "libvirt has changed them" in str(shown(lab, "n2", "vm1")["findings"]),
+               "the guard has seen the snapshot")
     lab.kill("n1")
     await_waiting(lab)
 
