@@ -18,6 +18,8 @@ constexpr Duration commit_time = 3s;
 constexpr Duration note_time = 1500ms;
 /// A daemon waits for its guard's next report, and commits the mark.
 constexpr Duration marking_time = 4s;
+/// A guard that can tell nobody has paused the guest by then.
+constexpr Duration pausing_time = 5s;
 /// A sound cluster commits and applies an entry sooner.
 constexpr Duration behind_max = 500ms;
 
@@ -136,6 +138,7 @@ void DiskOracle::note_change(const World& world, History& history,
         !known_unwatched_.contains(history.host)) {
         if (!history.window) history.window = Window{.in_step = world.now()};
         history.window->reports_since = history.window->notes_since = world.now();
+        history.window->writes_since = world.now();
     }
     if (has_switched && history.window) history.window->older.push_back(history.newest);
     history.newest = domain.images;
@@ -158,7 +161,11 @@ void DiskOracle::watch_windows(const World& world) {
         const Images& before = window.older.empty() ? history.newest : window.older.front();
         if (is_over || !can_leave_note(world, host, vm, before)) window.notes_since = world.now();
         const bool hangs = host.guard()->hypervisor().hangs(world.now());
+        if (window.older.empty() || hangs || !host.runs() || !is_watched(world, host) ||
+            !host.executes(vm, world.now()) || host.scribe().agreement().state().level < 5)
+            window.writes_since = world.now();
         if (world.now() - window.reports_since >= commit_time ||
+            world.now() - window.writes_since >= pausing_time ||
             world.now() - window.notes_since >= (hangs ? commit_time : note_time) ||
             (!is_over && known_unwatched_.contains(history.host)))
             history.window.reset();

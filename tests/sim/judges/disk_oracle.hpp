@@ -3,7 +3,8 @@
 //
 // Two things excuse an older image. A person asks for it; or the VM's node fails before it has
 // had a few seconds to tell anybody (docs/internals/safety.md). It can tell the ledger of the
-// change or that its guard is down, and it can leave a note beside the disks.
+// change or that its guard is down, and it can leave a note beside the disks. A guard that can do
+// neither must pause the guest.
 #pragma once
 
 #include "tests/sim/judges/outcome.hpp"
@@ -34,7 +35,8 @@ class DiskOracle : public Watcher {
     struct Window {
         Moment reports_since;
         Moment notes_since;
-        Moment in_step;  ///< the node had applied the coordinator's whole log then
+        Moment writes_since;  ///< to the new images, under the eyes of a guard
+        Moment in_step;       ///< the node had applied the coordinator's whole log then
         bool disturbed = false;
         std::vector<Images> older{};
     };

@@ -207,19 +207,18 @@ bool HarmJudge::condemnation_explains(const World& world, std::size_t host,
     return harm.ordered - well_since < order_lasts + settling_takes;
 }
 
-/// The host gets no lease, and the guest has no disks or writes some that the ledger does not know.
+/// The guest writes disks that the ledger does not know, or has none on a host that gets no lease.
 bool HarmJudge::may_be_about_to_lose(const World& world, std::size_t host, const Harm& harm) const {
     const Period unrenewed = hosts_.at(host).unrenewed;
     const Hypervisor& hypervisor = hypervisor_at(world, host);
     const Hypervisor::Domain* domain = hypervisor.active_domain(harm.vm);
-    if (domain == nullptr || truth_.state().level < 5 ||
-        unrenewed.end < harm.ordered - ordering_takes)
-        return false;
+    if (domain == nullptr || truth_.state().level < 5) return false;
     const GuardedVm* known = world.host(host).scribe().agreement().state().vms.vm(harm.vm);
     if (known != nullptr && images_of(known->settings.definition.text()) != domain->images)
-        return true;
+        return !truth_.is_in_quorum(host) || unrenewed.end >= harm.ordered - ordering_takes;
     // No successor starts after a short gap, or in a disarmed cluster.
-    if (unrenewed.end - unrenewed.begin < truth_.state().timing.condemn_after / 3 ||
+    if (unrenewed.end < harm.ordered - ordering_takes ||
+        unrenewed.end - unrenewed.begin < truth_.state().timing.condemn_after / 3 ||
         truth_.is_disarmed(host))
         return false;
     return history_.of(harm.vm).at[host].outage.end >= harm.ordered - ordering_takes ||
