@@ -62,6 +62,7 @@ struct HostContext {
     Instant renewed_at{};      ///< the last renewal of the lease that this guard has seen
     Duration unrenewed_for{};  ///< as far as this guard knows; zero while the cluster is disarmed
     Duration condemn_after{};
+    bool is_lease_enforced = false;
 
     bool has_lost_lease() const { return !leased && !may_keep_running; }
 };

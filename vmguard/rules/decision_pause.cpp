@@ -1,4 +1,4 @@
-// The rule for a guest whose node gets no renewal of its lease, and may so be about to lose the VM.
+// The rule for a guest whose node is cut off from the cluster, and may so be about to lose the VM.
 //
 // A storage cut stops the guest's writes, but the guest would keep its addresses and the storage
 // that it mounts itself until the lease ends. So the guard pauses a guest that has lost its disks
@@ -10,10 +10,12 @@ namespace {
 
 /// Why the guest must stand still; nullptr: it may run.
 const char* why_pause(const LocalVm& vm, const HostContext& host) {
-    if (host.unrenewed_for < renewal_gap_max) return nullptr;
-    // The next owner would start the VM from the agreed disks, and lose these writes.
+    if (!host.is_lease_enforced) return nullptr;
+    // The next owner would start the VM from the agreed disks, and lose these writes. A renewal
+    // does not show that this node reaches the ledger.
     if (vm.blockers.has_unknown_writes)
-        return "the cluster does not know its new disks; it resumes when the lease is renewed";
+        return "the cluster does not know its new disks; it resumes when this node has told it";
+    if (host.unrenewed_for < renewal_gap_max) return nullptr;
     // No storage cut frees such a VM.
     if (vm.desired->when_isolated == wire::WhenIsolated::keep_running ||
         vm.desired->drift == VmDrift::What::unreachable)

@@ -132,7 +132,8 @@ HostContext Reconciler::host_context(const Clocks& now) const {
         .ready_peers = ready_peers(now.now),
         .renewed_at = renewed_at_,
         .unrenewed_for = unrenewed_for(now.now),
-        .condemn_after = desired_ ? desired_->condemn_after : Duration()};
+        .condemn_after = desired_ ? desired_->condemn_after : Duration(),
+        .is_lease_enforced = lease_.is_enforced};
 }
 
 // ---- Inputs -------------------------------------------------------------------------------------
