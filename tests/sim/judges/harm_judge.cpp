@@ -213,13 +213,15 @@ bool HarmJudge::may_be_about_to_lose(const World& world, std::size_t host, const
     const Hypervisor& hypervisor = hypervisor_at(world, host);
     const Hypervisor::Domain* domain = hypervisor.active_domain(harm.vm);
     if (domain == nullptr || truth_.state().level < 5) return false;
-    const GuardedVm* known = world.host(host).scribe().agreement().state().vms.vm(harm.vm);
+    if (truth_.is_disarmed(host)) return false;
+    const Host& machine = world.host(host);
+    const GuardedVm* known =
+        (machine.runs() ? machine.scribe().agreement().state() : truth_.state()).vms.vm(harm.vm);
     if (known != nullptr && images_of(known->settings.definition.text()) != domain->images)
         return !truth_.is_in_quorum(host) || unrenewed.end >= harm.ordered - ordering_takes;
-    // No successor starts after a short gap, or in a disarmed cluster.
+    // No successor starts after a short gap.
     if (unrenewed.end < harm.ordered - ordering_takes ||
-        unrenewed.end - unrenewed.begin < truth_.state().timing.condemn_after / 3 ||
-        truth_.is_disarmed(host))
+        unrenewed.end - unrenewed.begin < truth_.state().timing.condemn_after / 3)
         return false;
     return history_.of(harm.vm).at[host].outage.end >= harm.ordered - ordering_takes ||
            !hypervisor.has_disks(domain->images, world.now());
