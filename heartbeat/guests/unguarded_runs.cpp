@@ -14,6 +14,10 @@ using placement::Finding;
 
 enum class Answer : std::uint8_t { stopped, runs, unnamed, none };
 
+bool has_joined_as_host(const AgreedMember& member) {
+    return member.role != Role::witness && member.join_state == AgreedMember::JoinState::joined;
+}
+
 /// A host's next boot holds the VM back until it has caught up. A watchdog proves nothing here,
 /// since it resets no host for an unguarded VM.
 bool is_proven_off(const AgreedMember& member) {
@@ -33,14 +37,31 @@ Answer answer_in(const placement::Host& host, const VmUuid& uuid) {
 
 /// A host that shuts down starts no VM, so its last report stays true.
 Answer answer_of(const AgreedMember& member, const placement::Hosts& hosts, const VmUuid& uuid) {
-    if (member.role == Role::witness || member.join_state != AgreedMember::JoinState::joined ||
-        is_proven_off(member))
-        return Answer::stopped;
+    if (!has_joined_as_host(member) || is_proven_off(member)) return Answer::stopped;
     const auto host = std::ranges::find(hosts, member.id, &placement::Host::member);
     if (host == hosts.end()) return Answer::none;
     const Answer last = answer_in(*host, uuid);
     if (host->is_heard() && host->resources.ready) return last;
     return host->is_leaving && last == Answer::stopped ? last : Answer::none;
+}
+
+/// A libvirt domain that is about to be guarded.
+bool may_have_copies(const ClusterState& state, const wire::VmLookupResult& found) {
+    return found.uuid != VmUuid{} && state.vms.vm(found.uuid) == nullptr &&
+           domain::back_end_of(found.definition).defines_on_each_node;
+}
+
+/// A host that is away, and whose next boot may hold no domain back.
+const AgreedMember* absent_without_hold(const ClusterState& state, const placement::Hosts& hosts,
+                                        MemberId self) {
+    if (state.level >= 5) return nullptr;
+    for (const AgreedMember& member : state.members) {
+        const auto host = std::ranges::find(hosts, member.id, &placement::Host::member);
+        if (member.id != self && has_joined_as_host(member) &&
+            (host == hosts.end() || !host->is_heard()))
+            return &member;
+    }
+    return nullptr;
 }
 
 }  // namespace
@@ -64,9 +85,7 @@ void report_unguarded(const std::vector<VmUuid>& vms, placement::Findings& findi
 std::vector<std::string> possible_runners(const ClusterState& state, const placement::Hosts& hosts,
                                           MemberId self, const wire::VmLookupResult& found) {
     std::vector<std::string> names;
-    if (found.running || found.uuid == VmUuid{} || state.vms.vm(found.uuid) != nullptr ||
-        !domain::back_end_of(found.definition).defines_on_each_node)
-        return names;
+    if (found.running || !may_have_copies(state, found)) return names;
     for (const AgreedMember& member : state.members) {
         if (member.id != self && answer_of(member, hosts, found.uuid) != Answer::stopped)
             names.push_back(member.name);
@@ -77,9 +96,16 @@ std::vector<std::string> possible_runners(const ClusterState& state, const place
 std::optional<wire::ErrorMessage> unconfirmed_stop(const ClusterState& state,
                                                    const placement::Hosts& hosts, MemberId self,
                                                    const wire::VmLookupResult& found) {
+    if (!may_have_copies(state, found)) return std::nullopt;
+    const std::string what = found.name + " is not guarded";
+    if (const AgreedMember* absent = absent_without_hold(state, hosts, self))
+        return wire::ErrorMessage{
+            what,
+            absent->name +
+                " does not answer, and until all nodes run 0.6 it may start the VM at boot",
+            fmt::format("bring {0} back, or run `inquest remove {0}`", absent->name)};
     const std::vector<std::string> names = possible_runners(state, hosts, self, found);
     if (names.empty()) return std::nullopt;
-    const std::string what = found.name + " is not guarded";
     const auto with_answer = [&](Answer answer) {
         return std::ranges::find_if(names, [&](const std::string& name) {
             return answer_of(*state.member(std::string_view(name)), hosts, found.uuid) == answer;

@@ -24,7 +24,7 @@ void report_unguarded(const std::vector<VmUuid>& vms, placement::Findings& findi
 std::vector<std::string> possible_runners(const ClusterState& state, const placement::Hosts& hosts,
                                           MemberId self, const wire::VmLookupResult& found);
 
-/// Why the VM cannot be guarded; nothing if it has no possible runners.
+/// Why the VM cannot be guarded; nothing if no other host may run it, now or at its next boot.
 std::optional<wire::ErrorMessage> unconfirmed_stop(const ClusterState& state,
                                                    const placement::Hosts& hosts, MemberId self,
                                                    const wire::VmLookupResult& found);
