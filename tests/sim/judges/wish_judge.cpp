@@ -102,6 +102,12 @@ void WishJudge::take(const World& world, const ClusterEntry& entry) {
     }
     if (const auto* guarded = std::get_if<VmGuarded>(&entry.body))
         vms_[guarded->uuid].is_placed_by_hand = false;
+    // A machine that joins has no past, also if it takes the name of one that was fenced.
+    const auto* joined = std::get_if<Joined>(&entry.body);
+    if (const auto newcomer = joined != nullptr ? world.place(joined->member) : std::nullopt) {
+        hosts_[*newcomer].failures = 0;
+        hosts_[*newcomer].was_fenced = false;
+    }
     count_failures(world, entry);
     const auto* begun = std::get_if<FenceBegun>(&entry.body);
     const AgreedMember* member = begun == nullptr ? nullptr : truth_.state().member(begun->member);
