@@ -81,15 +81,23 @@ bool would_grant(const Host& voter, const Host& to) {
 
 /// The device has truly answered as another machine's BMC, and no repair is on record. Two BMCs may
 /// share an address, so a right answer about a silent host does not show where an order would go.
-bool was_another_bmc(const World& world, std::size_t asker, std::size_t target,
-                     const FenceDevice& device) {
+/// Or another host fell silent at its order, and truly still is: the device may have switched it.
+bool may_switch_another(const World& world, std::size_t asker, std::size_t target,
+                        const FenceDevice& device) {
     const Host& host = world.host(asker);
     if (!host.runs()) return false;
+    const auto is_silent = [&](MemberId id) {
+        const auto other = world.place(id);
+        return other && *other != asker &&
+               (!world.host(*other).awake(world.now()) || !may_hear(world, *other, asker));
+    };
     const AgreedMember* member =
         host.scribe().agreement().state().member(world.host(target).self());
     return member != nullptr && std::ranges::any_of(member->contradictions, [&](const auto& one) {
-               return one.device == device.name && one.reported != BmcIdentity{} &&
-                      one.reported != world.fences().identity(target);
+               const bool was_another_bmc =
+                   one.reported != BmcIdentity{} && one.reported != world.fences().identity(target);
+               return one.device == device.name &&
+                      (was_another_bmc || std::ranges::any_of(one.silenced, is_silent));
            });
 }
 
@@ -99,7 +107,8 @@ bool device_works(const World& world, std::size_t asker, std::size_t target,
                   const FenceDevice& device) {
     const FenceYard& yard = world.fences();
     return asker != target && yard.switched(target, device) == target &&
-           !was_another_bmc(world, asker, target, device) && yard.takes(target) < device.timeout &&
+           !may_switch_another(world, asker, target, device) &&
+           yard.takes(target) < device.timeout &&
            (device.run_by.empty() ||
             std::ranges::count(device.run_by, world.host(asker).self()) > 0) &&
            !yard.fails(asker, target, device.name) && !yard.refuses(asker, target, device.name);
