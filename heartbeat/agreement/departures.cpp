@@ -1,5 +1,6 @@
 #include "heartbeat/agreement/departures.hpp"
 
+#include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/core/node/lease.hpp"
 #include "heartbeat/ledger/membership.hpp"
 #include "heartbeat/placement/going_down.hpp"
@@ -32,6 +33,23 @@ const placement::Host* host_of(const placement::Hosts& hosts, MemberId member) {
 }
 
 bool is_leaving(const placement::Host* host) { return host != nullptr && host->is_leaving; }
+
+/// Adds the members that only other members hear, if a member that everybody hears stays to relay
+/// their grants. Their reports do not arrive, so they may be shutting down too.
+void add_members_behind_cut(const Replica& replica, const placement::Hosts& hosts,
+                            FixedVector<MemberId, members_max>& reached) {
+    const Reachability& reach = replica.reachability;
+    const auto is_relay = [&](MemberId member) {
+        return member != replica.self() && !is_leaving(host_of(hosts, member));
+    };
+    if (std::ranges::none_of(reach.heard, is_relay)) return;
+    for (const MemberId member : reach.heard_by_any) {
+        const placement::Host* host = host_of(hosts, member);
+        if (!ledger::contains(reach.heard, member) && !ledger::contains(reach.direct, member) &&
+            (host == nullptr || !host->is_heard()))
+            reached.push_back(member);
+    }
+}
 
 void drop_end_of_quorum(placement::Host& host) {
     placement::Findings rest = *host.findings;
@@ -98,7 +116,9 @@ Departures::Voters Departures::voters_for_staying_host(const Replica& replica,
     const auto is_relay = [&](const AgreedMember& member) {
         return ledger::contains(direct, member.id) && !is_leaving(host_of(hosts, member.id));
     };
-    Voters voters = count_voters(replica, hosts, direct);
+    Members reached = direct;
+    add_members_behind_cut(replica, hosts, reached);
+    Voters voters = count_voters(replica, hosts, reached);
     if (std::ranges::any_of(replica.state.members, is_relay)) voters.staying += voters.partitioned;
     return voters;
 }
@@ -106,9 +126,16 @@ Departures::Voters Departures::voters_for_staying_host(const Replica& replica,
 /// A host that leaves cannot tell who misses a partitioned voter, and counts them only in pairs:
 /// the two ends of a cut renew their leases with a third voter. A single one is missed by a voter
 /// that seems sound.
+///
+/// It relies on voters behind a cut only while it can move guests away. Then it announces the end,
+/// and the hosts that stay decide: they also see whether those voters go.
 Departures::Voters Departures::voters_for_leaving_host(const Replica& replica,
                                                        const placement::Hosts& hosts) const {
-    Voters voters = count_voters(replica, hosts, replica.reachability.heard);
+    Members reached = replica.reachability.heard;
+    const bool stays = !is_leaving(host_of(hosts, replica.self()));
+    if (stays || (replica.coordinator() != no_member_id && owns_any(replica.state, replica.self())))
+        add_members_behind_cut(replica, hosts, reached);
+    Voters voters = count_voters(replica, hosts, reached);
     if (voters.staying > 0 && voters.partitioned >= 2) voters.staying += voters.partitioned;
     return voters;
 }
