@@ -94,6 +94,9 @@ Moment Hypervisor::due() const {
     for (const Job& job : jobs_) first = std::min(first, job.due);
     for (const auto& [uuid, domain] : domains_) {
         first = std::min({first, domain.pivots_at, domain.guest.resumes_at, domain.guest.halts_at});
+        if (executes(uuid) && domain.qemu_hang.end != Moment{} &&
+            disks_fail(domain.images, domain.qemu_hang.end))
+            first = std::min(first, domain.qemu_hang.end);
         if (domain.opens_disks_until)
             first = std::min({first, *domain.opens_disks_until, storage_.reads_at(domain.images)});
     }
@@ -111,6 +114,10 @@ std::vector<vmguard::ActionResult> Hypervisor::work(Moment now, const Peers& pee
     if (hangs(now)) return outcomes;
     for (auto& [uuid, domain] : domains_) {
         if (now >= domain.guest.resumes_at) run(domain, now);
+        if (domain.qemu_hang.end != Moment{} && now >= domain.qemu_hang.end) {
+            domain.qemu_hang = {};
+            if (executes(uuid) && disks_fail(domain.images, now)) run(domain, now);
+        }
         open_disks(domain, now);
         halt_if_done(domain, now);
         if (now < domain.pivots_at) continue;

@@ -70,7 +70,9 @@ void Hypervisor::unfence(Moment now) {
 void Hypervisor::befall_storage(const Event& event, Moment now) {
     storage_.befall(event, now);
     for (auto& [uuid, domain] : domains_) {
-        if (executes(uuid) && disks_fail(domain.images, now)) run(domain, now);
+        // A QEMU that stands still makes no request. It meets the errors that outlast its hang.
+        if (executes(uuid) && disks_fail(domain.images, now) && !domain.qemu_hang.has(now))
+            run(domain, now);
     }
 }
 
