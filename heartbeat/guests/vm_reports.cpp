@@ -90,10 +90,10 @@ void VmReports::submit_pending(const ClusterState& state) {
     submit_shutdown(state);
     submit_unwatched(state);
     if (!guard_status_) return;
+    submit_failure(state);
     submit_releases(state);
     submit_claims(state);
     submit_failed_moves(state);
-    submit_failure(state);
     submit_handovers(state);
     submit_unguards_done(state);
 }
@@ -167,14 +167,12 @@ void VmReports::submit_releases(const ClusterState& state) {
     std::erase_if(releasing_, [&](const auto& one) { return !is_waiting(one.second); });
     for (const wire::VmStatus& seen : guard_status_->vms) {
         if (releasing_.size() >= pending_requests_max) return;
-        // A release would void the report of a stop or a save, and another node would start the VM.
-        const auto is_pending_stop = [&](const wire::VmFailureReport& report) {
-            return report.uuid == seen.uuid && report.number > failures_acked_ &&
-                   (report.what == VmFailure::What::stopped ||
-                    report.what == VmFailure::What::saved);
+        // A release would void the report of how the VM has ended, such as a stop or a crash.
+        const auto is_pending_end = [&](const wire::VmFailureReport& report) {
+            return report.uuid == seen.uuid && report.number > failures_acked_;
         };
         if (releasing_.contains(seen.uuid) ||
-            std::ranges::any_of(guard_status_->failures, is_pending_stop))
+            std::ranges::any_of(guard_status_->failures, is_pending_end))
             continue;
         auto release = release_of(state.vms, seen, here_);
         if (!release) continue;
