@@ -86,13 +86,15 @@ bool may_switch_another(const World& world, std::size_t asker, std::size_t targe
                         const FenceDevice& device) {
     const Host& host = world.host(asker);
     if (!host.runs()) return false;
+    const ClusterState& state = host.scribe().agreement().state();
     const auto is_silent = [&](MemberId id) {
         const auto other = world.place(id);
-        return other && *other != asker &&
-               (!world.host(*other).awake(world.now()) || !may_hear(world, *other, asker));
+        if (!other || *other == asker || state.member(id) == nullptr) return false;
+        // A clone is not the machine that fell silent.
+        return world.host(*other).machine() != state.member(id)->machine ||
+               !world.host(*other).awake(world.now()) || !may_hear(world, *other, asker);
     };
-    const AgreedMember* member =
-        host.scribe().agreement().state().member(world.host(target).self());
+    const AgreedMember* member = state.member(world.host(target).self());
     return member != nullptr && std::ranges::any_of(member->contradictions, [&](const auto& one) {
                const bool was_another_bmc =
                    one.reported != BmcIdentity{} && one.reported != world.fences().identity(target);
