@@ -22,7 +22,7 @@ constexpr BackEnd libvirt{
         .share_firmware_state =
             "mount shared storage at /var/lib/libvirt/inquest/shared on each node",
         .move_disks = "`virsh blockcopy --pivot`, or `virsh blockcommit --pivot` for a snapshot",
-        .drop_edit = "`virsh undefine --keep-nvram {0}`",
+        .drop_edit = "`virsh undefine --keep-nvram --snapshots-metadata {0}`",
         .keep_live_change = "make the same change with `--config`",
         .bypass_cache = "attach the disk with `--cache none`",
     }};

@@ -1,5 +1,6 @@
 #include "vmguard/rules/definition.hpp"
 
+#include "vmguard/domain/back_end.hpp"
 #include "vmguard/rules/driver_traits.hpp"
 #include "vmguard/rules/local_vm.hpp"
 
@@ -43,6 +44,9 @@ class Tracker {
         // Known edits have migrated along. A disk that is new at this look may be a snapshot.
         if (actual_.run_state == ListedVm::RunState::migrated && ours_) it_.pending.clear();
         read_definition();
+        if (may_have_run_elsewhere_ && it_.stray_edit &&
+            domain::back_end_of(agreed_).defines_on_each_node)
+            leave_behind();
         if (ours_ && runs_) follow_running();
         // A change that does not count as an edit may be the pivot of a block job.
         if (takes_over && !runs_ && is_drifted(desired_) && it_.stray_edit)
@@ -99,6 +103,13 @@ class Tracker {
         it_.rests_on = it_.ownership_index = 0;
     }
 
+    /// libvirt's definition is only an old one from now on: nothing of it is offered for adoption.
+    void leave_behind() {
+        it_.stray_edit = false;
+        it_.pending.clear();
+        it_.rests_on = it_.ownership_index = 0;
+    }
+
     /// The guard has not started it: it ran before it was guarded, or it has migrated in. libvirt
     /// rewrites a definition that migrates, which is no edit.
     void adopt_running() {
@@ -125,11 +136,21 @@ class Tracker {
         const std::string before = std::exchange(*it_.seen, defined);
         const bool has_migrated_in = runs_ && !ours_ && actual_.handover;
         if (!has_migrated_in && !driver_.is_same_definition(before, defined)) take_edit(before);
+        if (it_.stray_edit) drop_what_is_agreed();
         if (it_.rests_on == desired_.digest || !driver_.is_same_definition(defined, agreed_))
             return;
         it_.rests_on = desired_.digest;
         it_.stray_edit = false;
         it_.pending.clear();
+    }
+
+    /// A disk that is as agreed is no edit, and must not become one at the VM's next snapshot.
+    void drop_what_is_agreed() {
+        const std::string& defined = actual_.defined;
+        const Targets apart = driver_.differing_disks(defined, agreed_);
+        std::erase_if(it_.pending, [&](const std::string& one) { return !apart.contains(one); });
+        const std::string offered = definition_to_enroll(driver_, it_, agreed_, defined);
+        if (driver_.is_same_definition(offered, agreed_)) leave_behind();
     }
 
     void take_edit(const std::string& before) {

@@ -3,8 +3,9 @@
 //   - While the VM runs here, its disks are those of the running domain.
 //   - An edit of libvirt's definition counts if that definition was up to date, and this node owns
 //     the VM or no node does. Edited disks take effect when the VM is off, as they do in libvirt.
-//     They do not count if the VM may have run on another node since the last look.
 //   - Any other edit is a stray one: it is reported, and kept aside before a start overwrites it.
+//   - Once another node gets the VM, all that is not agreed here is a leftover. It is kept aside
+//     too, but neither reported nor adopted: its disks lack what the VM has written since.
 //
 // The guard keeps this on its disk, because libvirt's definitions outlive a boot too.
 #pragma once

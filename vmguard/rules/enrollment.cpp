@@ -99,6 +99,10 @@ wire::VmLookupResult assess_enrollment(const DriverTraits& format, const Enrollm
                                          answer.disks.size(), written_disks_max));
         answer.disks.clear();
     }
+    if (!enrollment.ignored_disks.empty())
+        add(answer.notes, fmt::format("It keeps its disks. The definition on this node has other "
+                                      "ones ({}).",
+                                      enrollment.ignored_disks));
     for (const Need& need : format.things_needed(enrollment.candidate.definition))
         add(answer.notes, note_on(need, identify));
     add_media_notes(format, enrollment.candidate, identify, answer.notes);

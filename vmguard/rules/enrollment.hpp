@@ -19,6 +19,7 @@ struct Enrollment {
     bool allows_media = false;      ///< a guard of release 0.1 starts no VM that has one
     domain::Claims extra_claims{};  ///< on the extra disks of the guarded VMs, by their names
     domain::DiskTerms terms{};      ///< without evidence, unless it is guarded already
+    std::string ignored_disks{};    ///< of an old definition on this node, as moved_disks()
 };
 
 /// With the piece of the definition from `offset` on.

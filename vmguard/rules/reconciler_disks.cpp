@@ -164,8 +164,11 @@ std::optional<Enrollment> Reconciler::enrollment(Candidate candidate, Instant as
                 .claim_agreed({}, entry.tracker.extra_disks());
         if (!vm.desired || !vm.actual || vm.actual->name != candidate.name) continue;
         if (!vm.has_definition()) return std::nullopt;
-        candidate.definition = definition_to_enroll(*driver_, entry.tracker.definition(),
-                                                    vm.text.definition, candidate.definition);
+        const std::string defined = candidate.definition;
+        candidate.definition =
+            definition_to_enroll(*driver_, entry.tracker.definition(), vm.text.definition, defined);
+        if (candidate.live.empty())
+            enrollment.ignored_disks = moved_disks(*driver_, candidate.definition, defined);
         const Size size = driver_->size_of(candidate.definition);
         candidate.memory_mib = size.memory_mib;
         candidate.vcpus = size.vcpus;

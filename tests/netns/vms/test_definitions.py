@@ -100,6 +100,23 @@ def test_a_snapshot_of_a_node_that_is_cut_off_is_followed(lab: Lab) -> None:
 
 
 @needs(**CLUSTER)
+def test_a_snapshot_that_the_vm_has_left_behind_is_no_edit(lab: Lab) -> None:
+    start_guarded(lab, "n1", "vm1")
+    lab.cut("n1", "lan-*")
+    snapshot(lab, "vm1", "/srv/vm1.lost")
+    lab.kill("n1")
+    await_boot(lab, "vm1", 2)
+    lab.heal_all()
+    lab.start("n1")
+    eventually(lambda: "n1" in shown(lab, "n2", "vm1")["fits"], "n1 is back, with its overlay")
+    lab.must("n2", "inquest", "vm", "stop", "vm1")
+    said = lab.must("n1", "inquest", "vm", "guard", "vm1").err
+    expect("It keeps its disks" in said, f"the overlay is not adopted: {said}")
+    lab.must("n2", "inquest", "vm", "start", "vm1", "--on", "n1")
+    expect(disks_of(lab, "vm1") == {"vda": DEVICE}, "it goes on where it has written last")
+
+
+@needs(**CLUSTER)
 def test_a_block_job_of_a_node_that_is_cut_off_waits_for_a_person(lab: Lab) -> None:
     guard_on_file(lab)
     lab.cut("n1", "lan-*")

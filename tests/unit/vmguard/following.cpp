@@ -499,6 +499,57 @@ TEST_CASE("following: a node that comes back with an old definition proposes not
     CHECK(host.started.backs_up_replaced == was_edited);
 }
 
+std::string offered_disk(const Host& host) {
+    const auto offer = host.guard.enrollment({.name = "web", .definition = host.seen.defined}, {});
+    return first_disk(offer.value().candidate.definition);
+}
+
+TEST_CASE("following: disks that the VM has left behind are neither reported nor adopted") {
+    Host host;
+    host.commits = false;
+    SUBCASE("the node has failed before its guard saw the snapshot") {
+        host.seen.defined = overlay;
+    }
+    SUBCASE("the node was cut off") {
+        host.seen.live = host.seen.defined = overlay;
+        host.pass(1s);
+    }
+    SUBCASE("they were defined on another node, as for a recovery") {
+        host.end();
+        host.become(Goal::foreign);
+        host.seen.defined = overlay;
+        host.pass(1s);
+        CHECK(host.remarks(Remark::stray_edit));
+        CHECK(offered_disk(host) == "/srv/top");
+    }
+    host.reboot();
+    host.become(Goal::foreign);
+    host.become(Goal::unowned);
+    CHECK(host.guard.status(host.now()).disk_report.remarks.empty());
+    CHECK(offered_disk(host) == "/srv/base");
+    host.become(Goal::run);
+    CHECK(first_disk(host.seen.live) == "/srv/base");
+    CHECK(host.started.backs_up_replaced);
+}
+
+TEST_CASE("following: a stray edit offers only what was edited, and only until it is adopted") {
+    Host host;
+    host.records.clear();
+    host.reboot();
+    host.seen.defined.clear();
+    host.become(Goal::foreign);
+    host.seen.defined = vm(disk("/srv/base"), 32);
+    host.pass(1s);
+    host.agreed = as_guarded(overlay);
+    host.pass(1s);
+    CHECK(host.remarks(Remark::stray_edit));
+    CHECK(offered_disk(host) == "/srv/top");
+    const auto offer = host.guard.enrollment({.name = "web", .definition = host.seen.defined}, {});
+    host.agreed = as_guarded(offer.value().candidate.definition);
+    host.pass(1s);
+    CHECK_FALSE(host.remarks(Remark::stray_edit));
+}
+
 TEST_CASE("following: an edit of a stopped VM counts unless another node has run it since") {
     Host host;
     host.become(Goal::stop);
