@@ -38,6 +38,7 @@ namespace {
 constexpr const char* hypervisor_awaited = "5s";
 /// A host that has just started its daemons reports within this time.
 constexpr const char* reports_awaited = "8s";
+constexpr const char* edit_report_lasts = "15s";
 
 std::vector<std::string> texts_of(const Json& object, const char* name) {
     std::vector<std::string> texts;
@@ -111,17 +112,31 @@ std::optional<wire::ErrorReply> unfit_node(const std::string& what, const api::V
     return std::nullopt;
 }
 
+bool is_edited_on(const api::Vm& vm, const std::string& node) {
+    return std::ranges::any_of(vm.findings, [&](const api::VmFinding& finding) {
+        return (finding.kind == "edited" || finding.kind == "stray-edit") && finding.node == node;
+    });
+}
+
 /// Options alone change unless this node's definition is the newest one: a copy from an earlier run
 /// here must not replace the agreed definition. A namesake with another uuid is another VM.
 bool keeps_definition(const api::Vm& vm, const std::string& self, const Or<Json>& domain) {
     if (!domain || !flag_of(*domain, "there")) return true;
     if (text_of(*domain, "uuid") != vm.uuid) return false;
     if (vm.owner) return *vm.owner != self;
-    const auto is_edit_here = [&](const api::VmFinding& finding) {
-        const std::string& kind = finding.kind;
-        return (kind == "edited" || kind == "stray-edit") && finding.node == self;
-    };
-    return !flag_of(*domain, "running") && std::ranges::none_of(vm.findings, is_edit_here);
+    return !flag_of(*domain, "running") && !is_edited_on(vm, self);
+}
+
+/// The report of an edit outlasts its adoption by some seconds, and `vm start` would refuse for it.
+void await_end_of_edit(const Command& command) {
+    Waiting patience(edit_report_lasts);
+    for (;;) {
+        const auto vms = ask<api::Vms>(command);
+        const api::Vm* vm = vms ? find_vm(*vms, command.vm.name) : nullptr;
+        if (vm == nullptr || !is_edited_on(*vm, vms->node) ||
+            !patience.goes_on("the nodes to learn that the edit is adopted"))
+            return;
+    }
 }
 
 /// inquestd looks up one VM at a time, so the commands of one node take turns. A user who may not
@@ -295,6 +310,7 @@ wire::Exit run_vm_guard(const Command& command) {
     if (!agreed) return refused(agreed.error());
     *turn = Descriptor();
     if (known == nullptr) await_buttons_after_guard(command);
+    if (known != nullptr && !is_options_only) await_end_of_edit(command);
     warn_about_kept_limit(command, command.vm.patch);
     const bool news = agreed->news == Agreed::News::yes;
     if (command.json) {

@@ -311,6 +311,18 @@ def test_edits_are_kept(lab: Lab) -> None:
     expect(kept.startswith("vm1."), f"and is kept aside: {kept}")
 
 
+@needs(**CLUSTER)
+def test_an_adopted_edit_holds_no_start(lab: Lab) -> None:
+    guard_on_file(lab)
+    lab.must("n1", "inquest", "vm", "stop", "vm1")
+    lab.must("n2", "cp", "/srv/vm1.img", "/srv/vm1.new")
+    define_on(lab, "n2", "/srv/vm1.new", "raw")
+    await_findings(lab, "n2", "vm1", "stray-edit")
+    lab.must("n2", "inquest", "vm", "guard", "vm1")
+    lab.must("n2", "inquest", "vm", "start", "vm1")
+    expect(disks_of(lab, "vm1") == {"vda": "/srv/vm1.new"}, "it starts with the edit")
+
+
 @needs(bound=900, **CLUSTER)
 def test_nvram_and_tpm_go_with_the_vm(lab: Lab) -> None:
     tpm = "<tpm model='tpm-crb'><backend type='emulator' version='2.0'/></tpm></devices>"
