@@ -25,6 +25,19 @@ std::string problem_of(const Enrollment& enrollment, const domain::Disk& disk,
     return is_local ? name + " is on this node alone: move it to storage that all nodes share" : "";
 }
 
+/// A new definition voids the VM's note and its mark, so it must name disks that exist.
+void refuse_missing_files(const DriverTraits& format, const Enrollment& enrollment,
+                          const domain::Identify& identify, std::vector<std::string>& problems) {
+    if (enrollment.agreed_definition.empty()) return;
+    const std::string& definition = enrollment.candidate.definition;
+    const Targets changed = format.differing_disks(enrollment.agreed_definition, definition);
+    for (const domain::Disk& disk : format.disks_of(definition)) {
+        if (changed.contains(disk.target) && !disk.is_drive() &&
+            disk.source.kind == domain::Source::Kind::file && !identify(disk.source).is_known())
+            problems.push_back("this node does not find its new disk " + disk.source.path);
+    }
+}
+
 std::string note_on(const Need& need, const domain::Identify& identify) {
     const auto is_local = [&] {
         return identify({.kind = domain::Source::Kind::file, .path = need.name}).kind !=
@@ -89,6 +102,7 @@ wire::VmLookupResult assess_enrollment(const DriverTraits& format, const Enrollm
     const std::vector<domain::Disk> disks = format.disks_of(enrollment.candidate.definition);
     for (const domain::Disk& disk : disks)
         add(answer.problems, problem_of(enrollment, disk, identify(disk.source)));
+    refuse_missing_files(format, enrollment, identify, answer.problems);
     if (const auto taken =
             domain::collision(enrollment.claims, uuid_text(answer.uuid), disks, identify))
         add(answer.problems, to_text(*taken) + ": " + domain::collision_remedy);

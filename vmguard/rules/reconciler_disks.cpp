@@ -173,6 +173,7 @@ std::optional<Enrollment> Reconciler::enrollment(Candidate candidate, Instant as
         candidate.memory_mib = size.memory_mib;
         candidate.vcpus = size.vcpus;
         enrollment.agreed = vm.desired->disks;
+        enrollment.agreed_definition = vm.text.definition;
         enrollment.terms = disk_terms(vm);
     }
     if (!candidate.live.empty())

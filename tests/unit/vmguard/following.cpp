@@ -616,6 +616,15 @@ TEST_CASE("following: a start refuses a local file in the place of the agreed di
               .message.starts_with("file /srv/base is another disk"));
 }
 
+TEST_CASE("offer: a guarded VM is not given a file that this node does not find") {
+    const auto nothing = [](const domain::Source&) { return domain::Identity{}; };
+    Enrollment enrollment{.candidate = {.name = "web", .definition = base},
+                          .agreed_definition = base};
+    CHECK(assess_enrollment(libvirt_xml(), enrollment, 0, nothing).problems.empty());
+    enrollment.candidate.definition = vm(disk("/local/new"));
+    CHECK(assess_enrollment(libvirt_xml(), enrollment, 0, nothing).problems.size() == 1);
+}
+
 TEST_CASE("offer: names what hinders a domain, and what other nodes would lack") {
     struct Row {
         std::string devices;
