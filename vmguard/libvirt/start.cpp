@@ -41,9 +41,7 @@ tl::expected<ActionRequest, ActionError> with_noted_disks(const ActionRequest& r
     if (!request.note_owner) return request;
     const files::FileText note = read_note(state, request);
     if (!note) return tl::unexpected(ActionError{.message = note.error()});
-    return follow_note(libvirt_xml(), request, *note, storage::identify).map_error([](Error why) {
-        return ActionError{ActionError::Kind::outdated, std::move(why.message)};
-    });
+    return follow_note(libvirt_xml(), request, *note, storage::identify);
 }
 
 /// A node may fail before its guard has seen a snapshot. A write to the image below would then

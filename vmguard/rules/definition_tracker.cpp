@@ -123,6 +123,8 @@ ActionRequest DefinitionTracker::start(const DriverTraits& format, const LocalVm
     const bool names_other_disks =
         definition_.rests_on == vm.desired->digest &&
         !format.differing_disks(look_.actual.defined, current(vm)).empty();
+    std::vector<std::string> peers;
+    for (const wire::MigrationPeer& peer : desired.peers) peers.push_back(peer.node);
     return {.action = VmAction::start,
             .uuid = vm.uuid,
             .definition = current(vm),
@@ -130,7 +132,8 @@ ActionRequest DefinitionTracker::start(const DriverTraits& format, const LocalVm
             .backs_up_replaced = definition_.rests_on == 0 || names_other_disks,
             .disks = look_.moved.empty() ? vm.desired->disks : std::vector<AgreedDisk>(),
             .has_seen_last_run = ran_ != Instant(),
-            .note_owner = note_owner(vm, desired)};
+            .note_owner = note_owner(vm, desired),
+            .ready_peers = std::move(peers)};
 }
 
 void DefinitionTracker::look_at(const LocalVm& vm, const Step& step) {

@@ -57,6 +57,17 @@ bool lies_on_agreed_storages(const Note& note, const std::vector<AgreedDisk>& ag
     });
 }
 
+/// For the node that wrote the note. A local file has another identity after each boot.
+bool are_own_disks(const Note& note, const std::vector<domain::Disk>& disks,
+                   const domain::Identify& identify) {
+    return std::ranges::all_of(disks, [&](const domain::Disk& disk) {
+        if (!disk.is_written()) return true;
+        const domain::Identity identity = identify(disk.source);
+        return identity.kind == domain::Identity::Kind::local_file ||
+               domain::is_agreed(identity, note.disks);
+    });
+}
+
 }  // namespace
 
 std::string note_name(const NoteOwner& owner) {
@@ -76,22 +87,32 @@ bool binds(std::string_view note, const NoteOwner& owner) {
     return !note.empty() && !(read && read->node == owner.node && read->epoch + 1 >= owner.epoch);
 }
 
-tl::expected<ActionRequest, Error> follow_note(const DriverTraits& format, ActionRequest start,
-                                               std::string_view note,
-                                               const domain::Identify& identify) {
+tl::expected<ActionRequest, ActionError> follow_note(const DriverTraits& format,
+                                                     ActionRequest start, std::string_view note,
+                                                     const domain::Identify& identify) {
     if (!start.note_owner || !binds(note, *start.note_owner)) return start;
     const Note read = parse_note(note).value_or(Note{.node = "a node"});
     const std::vector<domain::Disk> disks = format.disks_of(read.definition);
     if (!read.disks.empty() && format.differing_disks(start.definition, read.definition).empty())
         return start;
-    if (read.disks.empty() || domain::agreed_disks(disks, identify, read.disks) != read.disks ||
-        (read.node != start.note_owner->node && !lies_on_agreed_storages(read, start.disks)))
-        return tl::unexpected(Error{fmt::format(
-            "{} changed its disks; guard it with the XML in .inquest/ beside them, or use "
-            "--from-agreed",
-            read.node)});
+    const bool is_own = read.node == start.note_owner->node;
+    const std::vector<AgreedDisk> found = domain::agreed_disks(disks, identify, read.disks);
+    const bool has_them = is_own
+                              ? !found.empty() && are_own_disks(read, disks, identify)
+                              : found == read.disks && lies_on_agreed_storages(read, start.disks);
+    if (read.disks.empty() || !has_them) {
+        // The nodes take turns after such a failure, so the VM gets back to the note's node.
+        if (!read.disks.empty() && std::ranges::count(start.ready_peers, read.node) > 0)
+            return tl::unexpected(
+                ActionError{ActionError::Kind::wrong_disk, "its newest disks are on " + read.node});
+        return tl::unexpected(
+            ActionError{ActionError::Kind::outdated,
+                        fmt::format("{} changed its disks; {}guard it with the XML in .inquest/ "
+                                    "beside them, or use --from-agreed",
+                                    read.node, read.disks.empty() ? "" : "wait for it, ")});
+    }
     start.definition = format.with_disks(start.definition, read.definition);
-    start.disks = read.disks;
+    start.disks = found;
     return start;
 }
 

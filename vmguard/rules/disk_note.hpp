@@ -6,7 +6,6 @@
 // brought the note up to date. A person's choice of disks voids it (GuardedVm::disks_chosen_at).
 #pragma once
 
-#include "heartbeat/base/error.hpp"
 #include "heartbeat/core/cluster/vm_state.hpp"
 #include "vmguard/domain/identity.hpp"
 
@@ -20,6 +19,7 @@
 namespace inquest::vmguard {
 
 class DriverTraits;
+struct ActionError;
 struct ActionRequest;
 
 /// The owner that reads or writes a note.
@@ -57,9 +57,9 @@ std::string note_text(const NoteOwner& owner, const std::vector<AgreedDisk>& dis
 /// False without a note, and for the node that has just owned the VM: its libvirt knows better.
 bool binds(std::string_view note, const NoteOwner& owner);
 
-/// The start with the disks of the note, or why the VM must wait for a person.
-tl::expected<ActionRequest, Error> follow_note(const DriverTraits& format, ActionRequest start,
-                                               std::string_view note,
-                                               const domain::Identify& identify);
+/// The start with the disks of the note, or why the VM needs another node or a person.
+tl::expected<ActionRequest, ActionError> follow_note(const DriverTraits& format,
+                                                     ActionRequest start, std::string_view note,
+                                                     const domain::Identify& identify);
 
 }  // namespace inquest::vmguard

@@ -186,8 +186,9 @@ struct ActionRequest {
     wire::MigrationPaths paths{};  ///< for a move; empty: inquestd has named only `to`
     /// For a start: this guard has watched its last run, and so knows its newest disks.
     bool has_seen_last_run = false;
-    domain::DiskTerms terms{};              ///< for a start
-    std::optional<NoteOwner> note_owner{};  ///< for a start that must follow the VM's note
+    domain::DiskTerms terms{};               ///< for a start
+    std::optional<NoteOwner> note_owner{};   ///< for a start that must follow the VM's note
+    std::vector<std::string> ready_peers{};  ///< with `note_owner`: the nodes that could take it
 };
 
 struct ActionError {

@@ -130,6 +130,23 @@ def test_a_block_job_of_a_node_that_is_cut_off_waits_for_a_person(lab: Lab) -> N
 
 
 @needs(**CLUSTER)
+def test_a_local_pivot_of_a_node_that_is_cut_off_waits_for_that_node(lab: Lab) -> None:
+    guard_on_file(lab)
+    local = "/var/lib/libvirt/vm1.local"
+    lab.cut("n1", "lan-*")
+    copy_disk(lab, "vm1", local, "--pivot")
+    notes = ticker.shared_folder(lab.name) / ".inquest"
+    eventually(lambda: any(len(note.read_text().split("?>")[0].split()) > 3
+                           for note in notes.glob("*.xml")), "the note names the new disk")
+    lab.kill("n1")
+    await_waiting(lab)
+    lab.heal_all()
+    lab.start("n1")
+    await_findings(lab, "n2", "vm1", "unreachable")
+    expect(disks_of(lab, "vm1") == {"vda": local}, "it goes on where its newest disk is")
+
+
+@needs(**CLUSTER)
 def test_a_pivot_while_the_guard_is_down_waits_for_the_node(lab: Lab) -> None:
     start_guarded(lab, "n1", "vm1")
     hypervisor.send(lab.record(), "n1", "inquest-guardd", signal.SIGSTOP)

@@ -231,7 +231,7 @@ std::optional<std::string> Hypervisor::start(Job& job, Moment now) {
     const auto find = [this](const domain::Source& source) { return identify(path_of(source)); };
     const auto noted = follow_note(vmguard::libvirt_xml(), request, read_note(request), find);
     if (!noted) {
-        job.error_kind = ErrorKind::outdated;
+        job.error_kind = noted.error().kind;
         return noted.error().message;
     }
     if (const auto error = check_disks(*noted)) {

@@ -252,12 +252,14 @@ TEST_CASE("following: a snapshot is marked first, and agreed on when others reac
 }
 
 /// The start on n2 after the death of `host`, by its note.
-tl::expected<ActionRequest, Error> next_start(const Host& host, const std::string& node = "n2",
-                                              std::uint64_t epoch = 2) {
+tl::expected<ActionRequest, ActionError> next_start(
+    const Host& host, const std::string& node = "n2", std::uint64_t epoch = 2,
+    const std::vector<std::string>& ready_peers = {}) {
     return follow_note(libvirt_xml(),
                        {.definition = host.agreed,
                         .disks = host.duty.disks,
-                        .note_owner = NoteOwner{web, 0, node, epoch}},
+                        .note_owner = NoteOwner{web, 0, node, epoch},
+                        .ready_peers = ready_peers},
                        host.note, identity_of);
 }
 
@@ -282,6 +284,14 @@ TEST_CASE("following: a node that is cut off tells its successor by a note") {
         host.seen.live = host.seen.defined = vm(disk("/vms/top"));
         host.pass(1s);
         CHECK_FALSE(next_start(host));
+    }
+    SUBCASE("a local disk brings the VM back to its node") {
+        host.seen.live = host.seen.defined = vm(disk("/local/new"));
+        host.pass(1s);
+        host.note = note_text({web, 0, "n1", 1}, {{.disk = 7, .storage = 7}}, host.seen.live);
+        CHECK(next_start(host, "n2", 2, {"n3"}).error().kind == ActionError::Kind::outdated);
+        CHECK(next_start(host, "n2", 2, {"n1"}).error().kind == ActionError::Kind::wrong_disk);
+        CHECK(first_disk(next_start(host, "n1", 3).value().definition) == "/local/new");
     }
     SUBCASE("the note is damaged") {
         host.note.resize(5);
