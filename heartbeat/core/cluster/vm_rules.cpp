@@ -121,7 +121,9 @@ Refusal change_target(const ClusterState& state, GuardedVm* vm, const VmTargetSe
         const Refusal refusal = check_owner(state, *vm, entry.destination);
         if (refusal != Refusal::none) return refusal;
     }
-    const MemberId destination = is_there ? no_member_id : entry.destination;
+    // A claim ends with a release, after which the start must still know its node.
+    const bool outlasts_claim = vm->is_claimed && entry.target_role == TargetRole::running;
+    const MemberId destination = is_there && !outlasts_claim ? no_member_id : entry.destination;
     std::vector<VmFailure> failures = failures_after(state, *vm, entry);
     const bool is_retry =
         entry.target_role == TargetRole::running && (failures != vm->failures || chooses_disks);

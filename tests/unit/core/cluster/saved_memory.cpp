@@ -102,6 +102,11 @@ TEST_CASE("claims: a stopped VM has an owner for its backup, and runs once its g
         cluster.accept(given(1, 2, 2));
         CHECK(cluster.vm(1).was_stopped);
     }
+    SUBCASE("a start on that node as the backup ends keeps its node") {
+        cluster.accept(VmTargetSet{.uuid = uuid(1), .destination = id(3)});
+        cluster.accept(released(1, 3));
+        CHECK(cluster.vm(1).destination == id(3));
+    }
     SUBCASE("Start resumes the backup's QEMU") {
         cluster.accept(failed(1, 3, 100, What::started));
         CHECK(cluster.vm(1).target_role == TargetRole::running);
