@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <utility>
 
 namespace inquest::sim {
@@ -57,15 +58,15 @@ void WayBackJudge::judge_place(const World& world, const GuardedVm& vm, std::siz
         return;
     ++findings_.availability.returns;
     if (guest.service.host == home) return;
-    // A device may answer one node much later than another.
-    const Moment able = unfenced_[guest.service.host.value()];
+    // A device may answer one node much later than another, or long after the storage is back.
+    const std::size_t host = guest.service.host.value();
+    const Moment able = std::max(unfenced_[host], guest.at[host].outage.end);
     if (able > vms_[vm.uuid].hindered - home_awaited && world.now() > able + home_awaited &&
         (!truth_.is_unfenced(home) || unfenced_[home] > able + home_awaited))
         return;
-    findings_.note(
-        {world.now(), "way-back",
-         fmt::format("{} starts on {}, although its last node {} is back", vm.name,
-                     host_name(world, guest.service.host.value()), host_name(world, home))});
+    findings_.note({world.now(), "way-back",
+                    fmt::format("{} starts on {}, although its last node {} is back", vm.name,
+                                host_name(world, host), host_name(world, home))});
 }
 
 /// A VM need not wait for one that has been hindered for longer than itself.
