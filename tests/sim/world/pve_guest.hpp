@@ -48,6 +48,7 @@ struct PveStart {
     std::string definition{};          ///< of any other start
     std::optional<Moment> answered{};  ///< the guard, last
     bool has_requested = false;
+    std::uint64_t request_index = 0;  ///< of the move that the cluster has accepted; 0: none
     bool has_request_failed = false;
     const char* permit = nullptr;  ///< that the guard's answer has given
     std::string error{};
@@ -129,6 +130,7 @@ class PveGuest final : public proxmox::LocalGuest {
     void kill_migration();
 
     PveStart& start() { return start_; }
+    const PveStart& start() const { return start_; }
     const PveMigration& migration() const { return migration_; }
     bool is_starting() const { return start_.stage != PveStart::Stage::over; }
     /// The assertion on its scope.

@@ -82,6 +82,14 @@ std::optional<ClusterEntry::Body> incoming_move(const Event& event, const Cluste
                        .is_external = true};
 }
 
+/// The start whose hook has asked for that migration. Null for any other errand.
+PveStart* start_behind(const Errand& errand, std::vector<Host>& hosts, Moment now) {
+    if (errand.event.verb != Verb::qm_migrate || !hosts[errand.node()].is_up(now)) return nullptr;
+    Guard* guard = hosts[errand.node()].guard();
+    PveNode* node = guard == nullptr ? nullptr : guard->hypervisor().pve();
+    return node == nullptr ? nullptr : &node->guest(vm_uuid(errand.event.vms.front()), now).start();
+}
+
 }  // namespace
 
 // ---- Errands ------------------------------------------------------------------------------------
@@ -284,6 +292,10 @@ void World::answered(Errand& errand, const agreement::RequestStatus& handling) {
         fail(errand, std::string(word(handling.outcome)));
     else if (errand.event.verb == Verb::join)
         hand_token(errand.node(), errand.asked);
+    else if (PveStart* task = start_behind(errand, hosts_, now_)) {
+        task->request_index = handling.index;
+        arm_guard(errand.node());
+    }
     errand.over = true;
 }
 
@@ -291,11 +303,8 @@ void World::fail(Errand& errand, const std::string& why) {
     errand.over = true;
     for (Watcher* watcher : watchers_) watcher->failed(*this, errand.event, why);
     // The hook of a migration gives up when its request has ended.
-    if (errand.event.verb != Verb::qm_migrate || !hosts_[errand.node()].is_up(now_)) return;
-    Guard* guard = hosts_[errand.node()].guard();
-    if (PveNode* node = guard == nullptr ? nullptr : guard->hypervisor().pve()) {
-        PveStart& task = node->guest(vm_uuid(errand.event.vms.front()), now_).start();
-        task.has_request_failed = task.has_requested;
+    if (PveStart* task = start_behind(errand, hosts_, now_)) {
+        task->has_request_failed = task->has_requested;
         arm_guard(errand.node());
     }
 }

@@ -6,6 +6,7 @@
 #include "tests/sim/world/world.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace inquest::sim {
 
@@ -67,7 +68,8 @@ std::string World::use_proxmox(const Event& event, const VmUuid& uuid) {
     return trouble;
 }
 
-/// The hook runs `inquest vm start --on` or `inquest vm move --incoming`.
+/// The hook runs `inquest vm start --on` or `inquest vm move --incoming`. The latter follows its
+/// move in this node's ledger, and ends if that has failed or was replaced (cli::move_state()).
 void World::run_hook_requests(std::size_t place) {
     PveNode* node = hosts_[place].guard()->hypervisor().pve();
     if (node == nullptr) return;
@@ -77,6 +79,22 @@ void World::run_hook_requests(std::size_t place) {
                       .verb = verb,
                       .nodes = {place},
                       .vms = {static_cast<std::size_t>(before) + 1}});
+    }
+    const Host& host = hosts_[place];
+    if (!host.is_member() || !host.awake(now_)) return;
+    const ClusterState& state = host.scribe().agreement().state();
+    for (const GuardedVm& vm : state.vms.list) {
+        if (!node->files().contains(vm.uuid)) continue;
+        const PveStart& task = std::as_const(*node).guest(vm.uuid).start();
+        if (task.stage != PveStart::Stage::asks_hook || task.has_request_failed ||
+            task.request_index == 0 || state.index < task.request_index)
+            continue;
+        if (!vm.owner || vm.owner->member == host.self() || vm.destination == host.self()) continue;
+        const auto runs_it = [&](const Host& other) {
+            return other.self() == vm.owner->member && other.executes(vm.uuid, now_);
+        };
+        if (vm.failed_move || std::ranges::any_of(hosts_, runs_it))
+            node->guest(vm.uuid, now_).start().has_request_failed = true;
     }
 }
 
