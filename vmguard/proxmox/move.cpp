@@ -122,6 +122,7 @@ class Move {
                 why = Error{"another task of Proxmox VE works on it"};
             }
             const GuestFile file = cluster ? here_.file_in(*cluster) : GuestFile{};
+            if (is_migration_stuck(here_, file, boot_now() - began)) kill_migration(id_);
             if (boot_now() - began < hindrance_patience(file)) continue;
             const bool may_restart =
                 cluster && may_restart_without_quorum(here_, file) && lock_vm(id_, 1s).is_open();

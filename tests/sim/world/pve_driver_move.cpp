@@ -43,6 +43,7 @@ void PveDriver::take_lock(Move& move) {
     const auto why = proxmox::move_hindrance(file, {target, host_.is_online(target)});
     const bool is_idle = guest_.activity() != proxmox::Activity::task;
     if (!why && is_idle) return depart(move);
+    if (proxmox::is_migration_stuck(guest_, file, host_.now - move.since)) guest_.kill_migration();
     if (host_.now - move.since < proxmox::hindrance_patience(file)) return;
     const bool may_restart = is_idle && proxmox::may_restart_without_quorum(guest_, file);
     fail(move, may_restart ? Cause::error : Cause::cancelled,

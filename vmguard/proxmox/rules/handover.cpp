@@ -40,6 +40,13 @@ Duration hindrance_patience(const GuestFile& file) {
     return file.lock == "migrate" ? own_lock_passes : hindrance_passes;
 }
 
+bool is_migration_stuck(const LocalGuest& guest, const GuestFile& file, Duration waited) {
+    if (waited < hindrance_passes || !file.is_here || file.lock != "migrate") return false;
+    const Duty duty = guest.duty();
+    return duty.has_goal(wire::VmGoal::leave) && duty.vm->move.can_share &&
+           !duty.vm->move.request.is_external && guest.has_migration_task();
+}
+
 /// A shutdown needs no quorum, and the target then moves the VM's file with its own. It also clears
 /// the lock of a task that has died, which this node cannot.
 bool may_restart_without_quorum(const LocalGuest& guest, const GuestFile& file) {

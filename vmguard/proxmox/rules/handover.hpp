@@ -38,6 +38,10 @@ struct MoveTarget {
 std::optional<Error> move_hindrance(const GuestFile& file, const MoveTarget& target);
 /// How long a move waits for its hindrance to pass.
 Duration hindrance_patience(const GuestFile& file);
+
+/// For a move of the guard that has waited so long to begin. True if a person's `qm migrate` is in
+/// its way and must be killed. No target admits that task, and it waits minutes for a lost one.
+bool is_migration_stuck(const LocalGuest& guest, const GuestFile& file, Duration waited);
 /// True if a hindered move may become a restart, provided that no task holds the guest's flock.
 bool may_restart_without_quorum(const LocalGuest& guest, const GuestFile& file);
 
