@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <vector>
 
 namespace inquest {
 namespace {
@@ -32,17 +33,22 @@ bool shows(const View& view, std::size_t self, std::size_t path, PathStatus stat
 
 constexpr PathStatus fresh_cell{PathState::fresh, BlindReason::none};
 
-/// True if the beat's sender hears a member on a path that its previous view had lost.
-bool tells_of_return(const Beat& beat, const View& before, const Roster& roster, std::size_t path) {
-    const std::size_t self = roster.self();
-    const auto is_heard = [&](const PeerRow& row) {
-        return row.peer != roster.id(self) && path < row.cells.size() &&
-               row.cells[path] == fresh_cell;
-    };
-    return beat.sequence > before.sequence && !shows(before, self, path, fresh_cell) &&
-           std::ranges::any_of(beat.row, is_heard) &&
-           (shows(before, self, path, {PathState::silent, BlindReason::none}) ||
-            shows(before, self, path, {PathState::blind, BlindReason::link_down}));
+/// The members other than `self` that the sender hears on a path that its previous view had lost.
+std::vector<std::size_t> heard_again(const Beat& beat, const View& before, const Roster& roster,
+                                     std::size_t path) {
+    const auto had = [&](PathStatus status) { return shows(before, roster.self(), path, status); };
+    const bool was_lost = !had(fresh_cell) && !had({PathState::late, BlindReason::none}) &&
+                          (had({PathState::silent, BlindReason::none}) ||
+                           had({PathState::blind, BlindReason::link_down}));
+    std::vector<std::size_t> members;
+    if (beat.sequence <= before.sequence || !was_lost) return members;
+    for (const PeerRow& row : beat.row) {
+        const auto index = roster.index_of(row.peer);
+        if (index && *index != roster.self() && path < row.cells.size() &&
+            row.cells[path] == fresh_cell)
+            members.push_back(*index);
+    }
+    return members;
 }
 
 }  // namespace
@@ -91,7 +97,16 @@ Duration Node::gap_before(std::size_t index, const BeatHeard& heard) const {
             return heard.arrived - detector->last_arrival();
         const Duration silence = heard.arrived - sides_[path].last_heard_anyone;
         if (silence < 2 * timing_.beat_interval) return {};
-        if (!is_direct) return tells_of_return(beat, view, roster_, path) ? silence : Duration{};
+        // A member that was briefly silent on all paths has returned itself, not its network.
+        const auto shows_return = [&](std::size_t member) {
+            const Peer& peer = peers_[member];
+            return peer.heard_since ? heard.arrived - *peer.heard_since >= 2 * limits_.limit
+                                    : heard.arrived - peer.silent_from >= silence / 2;
+        };
+        if (!is_direct) {
+            const std::vector<std::size_t> members = heard_again(beat, view, roster_, path);
+            return std::ranges::any_of(members, shows_return) ? silence : Duration{};
+        }
         const bool was_only_here = heard.arrived - view.received < silence / 2 &&
                                    shows(view, roster_.self(), path, fresh_cell);
         return was_only_here ? Duration{} : silence;
