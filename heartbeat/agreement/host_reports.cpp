@@ -94,6 +94,27 @@ void HostReports::take(MemberId from, const FindingReport& report) {
 
 void HostReports::update_from(const ClusterState& state) {
     std::erase_if(known_, [&](const auto& one) { return state.member(one.first) == nullptr; });
+    for (const AgreedMember& member : state.members) {
+        Known& known = known_[member.id];
+        if (std::exchange(known.boot, member.incarnation) != member.incarnation) {
+            known.owned.clear();
+            // A shutdown may have stopped the guests of all hosts. They start as from cold.
+            if (known.has_shut_down) {
+                for (auto& other : known_) other.second.owned.clear();
+            }
+        }
+        known.has_shut_down = member.departure != Departure::none;
+        std::erase_if(known.owned, [&](const VmUuid& vm) { return state.vms.vm(vm) == nullptr; });
+    }
+    for (const GuardedVm& vm : state.vms.list) {
+        const auto owner = vm.owner ? known_.find(vm.owner->member) : known_.end();
+        if (owner == known_.end() || owner->second.boot != vm.owner->incarnation) continue;
+        // After a failed start its storage may still be coming up.
+        if (has_failed_to_start(vm))
+            owner->second.owned.erase(vm.uuid);
+        else
+            owner->second.owned.insert(vm.uuid);
+    }
 }
 
 placement::Hosts HostReports::hosts(Instant now) const {
@@ -109,6 +130,8 @@ placement::Hosts HostReports::hosts(Instant now) const {
         for (const auto& [vm, when] : known.lacked) {
             if (now - when < placement::last_node_wait) all.back().lately_lacking.push_back(vm);
         }
+        // After a cold start a host may report before the ledger has its new boot.
+        if (known.ready) all.back().owned_since_boot.assign(known.owned.begin(), known.owned.end());
     }
     return all;
 }

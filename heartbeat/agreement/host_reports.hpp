@@ -34,7 +34,7 @@ class HostReports {
  public:
     void take(MemberId from, const ResourceReport& report, Instant now);
     void take(MemberId from, const FindingReport& report);
-    /// Forgets the hosts that are no members any more.
+    /// Forgets the hosts that are no members any more, and notes the VMs that the others own.
     void update_from(const ClusterState& state);
 
     /// Of any age, ascending by member.
@@ -54,6 +54,9 @@ class HostReports {
         std::set<placement::Finding> arriving;
         std::uint64_t arriving_digest = 0;
         std::map<VmUuid, Instant> lacked;  ///< the last report with a lack for each VM
+        Incarnation boot;                  ///< the newest in the ledger
+        std::set<VmUuid> owned;            ///< at some time in that boot
+        bool has_shut_down = false;        ///< the ledger says so of that boot
     };
     static void complete(Known& known);
 

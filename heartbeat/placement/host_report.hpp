@@ -149,6 +149,9 @@ struct Host {
     /// The VMs for which it has reported a lack within last_node_wait, and no longer does;
     /// ascending.
     std::vector<VmUuid> lately_lacking{};
+    /// The VMs that this daemon knows it to have owned since it booted, and since any host came
+    /// back from a shutdown; ascending.
+    std::vector<VmUuid> owned_since_boot{};
     bool is_leaving = false;  ///< its machine shuts down, or has done so and is not back
     QuorumOutlook quorum = QuorumOutlook::kept;  ///< as this node sees it; the same for all hosts
 

@@ -74,15 +74,6 @@ bool awaits_destination(const GuardedVm& vm, const Hosts& hosts) {
            (may_recover ? destination_recovery_timeout : destination_timeout);
 }
 
-/// True if the VM has ended on its last owner while this daemon was running. No cold start lies in
-/// between, so its start is a failover.
-bool is_failover(const GuardedVm& vm, const Host& host, std::int64_t wall_seconds) {
-    if (!vm.is_released || vm.failures.empty() || has_failed_to_start(vm)) return false;
-    const std::int64_t elapsed = wall_seconds - vm.failures.back().wall_seconds;
-    return vm.failures.back().epoch == vm.epoch && elapsed >= 0 &&
-           elapsed <= host.watched_for / std::chrono::seconds(1);
-}
-
 VmBlocker blocker_of(const Obstacle& obstacle) {
     if (obstacle.kind == Obstacle::Kind::group) return VmBlocker::group;
     const bool is_memory =
@@ -224,8 +215,7 @@ VmPlan plan_vms(const ClusterState& state, const Hosts& hosts, std::int64_t wall
         const std::uint16_t priority = vm->settings.priority;
         if (is_start && (placed_priority > priority || scheduler->is_starting_above(priority)))
             plan.waiting.back().blocker = VmBlocker::higher_priority;
-        else if (is_start && !is_failover(*vm, *scheduler->host(choice.member), wall_seconds) &&
-                 awaits_last_node(state, hosts, *scheduler, *vm, choice.member))
+        else if (is_start && awaits_last_node(state, hosts, *scheduler, *vm, choice.member))
             plan.waiting.back().blocker = VmBlocker::awaits_last_node;
         else if (!plan.next)
             plan.next = VmAssigned{vm->uuid,

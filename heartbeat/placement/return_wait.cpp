@@ -22,6 +22,13 @@ bool has_dropped_out(const Hosts& hosts, MemberId member, const Host& other) {
            host->since_ready < other.ready_for;
 }
 
+/// False if the node is heard, and has had the VM in its present boot.
+bool may_be_coming_up(const Hosts& hosts, MemberId member, const GuardedVm& vm) {
+    const auto host = std::ranges::find(hosts, member, &Host::member);
+    return host == hosts.end() || !host->is_heard() ||
+           !std::ranges::binary_search(host->owned_since_boot, vm.uuid);
+}
+
 /// Otherwise the node is busy only with reservations, which may last for minutes.
 bool may_be_starting(const ClusterState& state, const Hosts& hosts, MemberId member) {
     const HostResources& resources = std::ranges::find(hosts, member, &Host::member)->resources;
@@ -52,7 +59,8 @@ bool awaits_last_node(const ClusterState& state, const Hosts& hosts, const Sched
         return !obstacles.empty() && may_be_starting(state, hosts, last) &&
                scheduler.best(vm, {last, chosen}) == last;
     const Host& other = *scheduler.host(chosen);
-    return !has_dropped_out(hosts, last, other) && has_just_become_able(other, vm);
+    return may_be_coming_up(hosts, last, vm) && !has_dropped_out(hosts, last, other) &&
+           has_just_become_able(other, vm);
 }
 
 bool stays_with_last_node(const Scheduler& scheduler, const GuardedVm& vm) {

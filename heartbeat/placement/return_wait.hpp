@@ -2,7 +2,8 @@
 //
 // After a cold start the nodes get their leases and their storage within seconds of each other, and
 // the first would take all VMs. So a VM waits while the node that would get it has only just become
-// able to run it. A failover never waits, because its last node is condemned.
+// able to run it. A failover never waits, because its last node is condemned. Nor does a VM whose
+// last node is heard and has not booted since it had the VM, as when only a quorum has returned.
 #pragma once
 
 #include "heartbeat/placement/scheduler.hpp"

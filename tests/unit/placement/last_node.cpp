@@ -25,6 +25,7 @@ TEST_CASE("placement: a VM returns to its last node, and waits only while that c
     hosts[0].lately_lacking = {uuid(1)};
     CHECK(next_of(guests, hosts) == "vm1 last-node");
     SUBCASE("it has dropped out") { hosts[1].since_ready = 1s; }
+    SUBCASE("it has not booted since") { hosts[1].owned_since_boot = {uuid(1)}; }
     SUBCASE("it is condemned") { condemn(guests.told); }
     CHECK(next_of(guests, hosts) == "vm1->n1");
 }
