@@ -79,6 +79,23 @@ bool would_grant(const Host& voter, const Host& to) {
            });
 }
 
+/// True if `asker` hears that host, or learns from a sound member that it hears the agreed boot.
+bool learns_of(const World& world, const ClusterState& state, std::size_t asker,
+               std::size_t other) {
+    const Host& host = world.host(other);
+    const AgreedMember* known = state.member(host.self());
+    if (!host.awake(world.now())) return false;
+    if (may_hear(world, other, asker)) return true;
+    if (known == nullptr || known->incarnation != host.life().incarnation) return false;
+    return std::ranges::any_of(state.members, [&](const AgreedMember& member) {
+        const auto third = world.place(member.id);
+        return third && *third != asker && *third != other && !member.condemnation &&
+               world.host(*third).machine() == member.machine &&
+               world.host(*third).awake(world.now()) && may_hear(world, other, *third) &&
+               may_relay(world, *third, asker) && may_relay(world, asker, *third);
+    });
+}
+
 /// The device has truly answered as another machine's BMC, and no repair is on record. Two BMCs may
 /// share an address, so a right answer about a silent host does not show where an order would go.
 /// Or another host fell silent at its order, and truly still is: the device may have switched it.
@@ -92,7 +109,7 @@ bool may_switch_another(const World& world, std::size_t asker, std::size_t targe
         if (!other || *other == asker || state.member(id) == nullptr) return false;
         // A clone is not the machine that fell silent.
         return world.host(*other).machine() != state.member(id)->machine ||
-               !world.host(*other).awake(world.now()) || !may_hear(world, *other, asker);
+               !learns_of(world, state, asker, *other);
     };
     const AgreedMember* member = state.member(world.host(target).self());
     return member != nullptr && std::ranges::any_of(member->contradictions, [&](const auto& one) {
