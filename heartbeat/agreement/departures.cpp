@@ -34,6 +34,17 @@ const placement::Host* host_of(const placement::Hosts& hosts, MemberId member) {
 
 bool is_leaving(const placement::Host* host) { return host != nullptr && host->is_leaving; }
 
+/// When a network returns, its members are heard one after the other within this time.
+constexpr Duration members_return_within = std::chrono::seconds(5);
+
+/// A leaving host that hears nobody renews no lease, and cannot tell a dead voter from one that it
+/// is cut off from. So it announces no end, which would reach the others when they have recovered.
+/// It withdraws none either.
+bool withholds_end(const placement::Host* own, Duration since_isolated) {
+    return is_leaving(own) && since_isolated < members_return_within &&
+           finding_of(*own, placement::Finding::Kind::ends_quorum) == nullptr;
+}
+
 /// Adds the members that only other members hear, if a member that everybody hears stays to relay
 /// their grants. Their reports do not arrive, so they may be shutting down too.
 void add_members_behind_cut(const Replica& replica, const placement::Hosts& hosts,
@@ -78,6 +89,9 @@ void Departures::expire_announcement(placement::HypervisorStatus& own, Instant n
 
 void Departures::update_from(const Replica& replica) {
     for (const MemberId member : replica.reachability.heard) last_heard_[member] = replica.now;
+    // Under no_member_id: when it last heard nobody.
+    if (replica.reachability.heard.size() <= 1 && replica.reachability.direct.empty())
+        last_heard_[no_member_id] = replica.now;
 }
 
 /// A new daemon counts from its own start.
@@ -89,21 +103,24 @@ Instant Departures::last_heard(const Replica& replica, MemberId member) const {
 
 Departures::Voters Departures::count_voters(const Replica& replica, const placement::Hosts& hosts,
                                             const Members& reached) const {
+    const bool doubts_all = withholds_end(host_of(hosts, replica.self()),
+                                          replica.now - last_heard(replica, no_member_id));
     Voters voters;
     for (const AgreedMember& member : replica.state.members) {
         const placement::Host* host = host_of(hosts, member.id);
         if (member.votes == Vote::no || is_leaving(host)) continue;
         const Instant since = last_heard(replica, member.id);
         const Duration silence = replica.now - since;
-        // After a stall, the first report may arrive while the voter is still missed.
-        const bool may_be_waking = silence < placement::restart_silence_max &&
-                                   ledger::contains(replica.reachability.missed, member.id);
+        // After a stall or a cut, the first report may arrive while the voter is still missed.
+        const bool may_be_waking =
+            doubts_all || (silence < placement::restart_silence_max &&
+                           ledger::contains(replica.reachability.missed, member.id));
         if (member.id == replica.self() || ledger::contains(reached, member.id))
             ++voters.staying;
         else if (ledger::contains(replica.reachability.heard, member.id) ||
                  (!may_be_waking && host != nullptr && has_reported_since(replica, *host, since)))
             ++voters.partitioned;
-        else if (silence < placement::restart_silence_max)
+        else if (silence < placement::restart_silence_max || doubts_all)
             voters.restarting.push_back(silence);
     }
     return voters;
