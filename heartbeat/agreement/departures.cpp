@@ -89,9 +89,8 @@ void Departures::expire_announcement(placement::HypervisorStatus& own, Instant n
 
 void Departures::update_from(const Replica& replica) {
     for (const MemberId member : replica.reachability.heard) last_heard_[member] = replica.now;
-    // Under no_member_id: when it last heard nobody.
     if (replica.reachability.heard.size() <= 1 && replica.reachability.direct.empty())
-        last_heard_[no_member_id] = replica.now;
+        isolated_at_ = replica.now;
 }
 
 /// A new daemon counts from its own start.
@@ -104,7 +103,7 @@ Instant Departures::last_heard(const Replica& replica, MemberId member) const {
 Departures::Voters Departures::count_voters(const Replica& replica, const placement::Hosts& hosts,
                                             const Members& reached) const {
     const bool doubts_all = withholds_end(host_of(hosts, replica.self()),
-                                          replica.now - last_heard(replica, no_member_id));
+                                          replica.now - isolated_at_.value_or(replica.started));
     Voters voters;
     for (const AgreedMember& member : replica.state.members) {
         const placement::Host* host = host_of(hosts, member.id);

@@ -6,6 +6,7 @@
 #include "heartbeat/placement/host_report.hpp"
 
 #include <map>
+#include <optional>
 #include <vector>
 
 namespace inquest::agreement {
@@ -43,6 +44,7 @@ class Departures {
                                      Duration within) const;
 
     std::map<MemberId, Instant> last_heard_;
+    std::optional<Instant> isolated_at_;  ///< when this node last heard nobody
     placement::Findings announced_;
     Instant announced_at_{};
 };
