@@ -101,7 +101,7 @@ class DefinitionTracker {
     Instant peeked_at_;
     NoteKeeper note_;
     std::optional<Instant> untold_since_;  ///< it has new disks, and neither a mark nor a note
-    std::uint64_t run_ownership_ = 0;  ///< under which the VM last had a process here
+    std::uint64_t run_ownership_ = 0;      ///< under which the VM last had a process here
     std::string last_offered_;  ///< the definition that the ledger may have agreed on unheard
     Instant changed_;           ///< its definition, its block jobs or its owner, last
     Instant ran_;               ///< here, last
