@@ -37,8 +37,20 @@ bool is_leaving(const placement::Host* host) { return host != nullptr && host->i
 /// When a network returns, its members are heard one after the other within this time.
 constexpr Duration members_return_within = std::chrono::seconds(5);
 
-/// A leaving host that hears nobody renews no lease, and cannot tell a dead voter from one that it
-/// is cut off from. So it announces no end, which would reach the others when they have recovered.
+/// True if this node hears nobody, or if too few voters for a lease are heard in its partition.
+bool is_in_minority(const Replica& replica) {
+    const Reachability& reach = replica.reachability;
+    const auto is_heard_voter = [&](const AgreedMember& member) {
+        return member.votes == Vote::yes && (ledger::contains(reach.heard, member.id) ||
+                                             ledger::contains(reach.heard_by_any, member.id));
+    };
+    return (reach.heard.size() <= 1 && reach.direct.empty()) ||
+           std::cmp_less(std::ranges::count_if(replica.state.members, is_heard_voter),
+                         lease_quorum(replica.state.votes()));
+}
+
+/// A leaving host in a minority renews no lease, and cannot tell a dead voter from one that it is
+/// cut off from. So it announces no end, which would reach the others when they have recovered.
 /// It withdraws none either.
 bool withholds_end(const placement::Host* own, Duration since_isolated) {
     return is_leaving(own) && since_isolated < members_return_within &&
@@ -89,8 +101,7 @@ void Departures::expire_announcement(placement::HypervisorStatus& own, Instant n
 
 void Departures::update_from(const Replica& replica) {
     for (const MemberId member : replica.reachability.heard) last_heard_[member] = replica.now;
-    if (replica.reachability.heard.size() <= 1 && replica.reachability.direct.empty())
-        isolated_at_ = replica.now;
+    if (is_in_minority(replica)) isolated_at_ = replica.now;
 }
 
 /// A new daemon counts from its own start.
