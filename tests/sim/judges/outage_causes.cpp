@@ -41,20 +41,6 @@ bool has_trusted_watchdog(const AgreedMember& member) {
 
 Images agreed_images(const GuardedVm& vm) { return images_of(vm.settings.definition.text()); }
 
-/// A node that was cut off has moved the VM's disks to another storage, or was moving them.
-bool has_doubtful_note(const World& world, const GuardedVm& vm) {
-    const Images agreed = agreed_images(vm);
-    const auto note = world.disk_notes().find(note_file(vm, agreed));
-    if (note == world.disk_notes().end() || note->second.empty()) return false;
-    // Its first line then names only the node and the epoch.
-    const std::string head = note->second.substr(0, note->second.find('\n'));
-    const auto is_elsewhere = [&](const std::string& image) {
-        return std::ranges::count(agreed, storage_of(image), storage_of) == 0;
-    };
-    return std::ranges::count(head, ' ') == 3 ||
-           std::ranges::any_of(images_of(note->second), is_elsewhere);
-}
-
 }  // namespace
 
 // ---- Causes -------------------------------------------------------------------------------------
@@ -69,7 +55,7 @@ std::optional<Downtime> OutageCauses::cause(const GuardedVm& vm) const {
     if (vm.drift.what == VmDrift::What::unwatched &&
         truth_.last_ready(world_.place(vm.drift.member).value_or(0)) != world_.now())
         return Downtime::persons_turn;
-    if (!is_certain && has_doubtful_note(world_, vm)) return Downtime::persons_turn;
+    if (!is_certain && awaits_author_of_note(vm)) return Downtime::persons_turn;
     if (guests_.of(vm.uuid).has_crashed_too_often ||
         (guests_.of(vm.uuid).service.lack == Lack::execution &&
          is_locked_by_person(world_, vm.uuid)))
@@ -89,6 +75,26 @@ std::optional<Downtime> OutageCauses::cause(const GuardedVm& vm) const {
     if (const auto waits = cause_of_proof(vm, *owner)) return waits;
     return cause_without_owner(vm) == Downtime::no_node_fits ? std::optional(Downtime::no_node_fits)
                                                              : std::nullopt;
+}
+
+/// A node that was cut off was moving the VM's disks, or has moved them to another storage and
+/// cannot run the VM now.
+bool OutageCauses::awaits_author_of_note(const GuardedVm& vm) const {
+    const Images agreed = agreed_images(vm);
+    const auto note = world_.disk_notes().find(note_file(vm, agreed));
+    if (note == world_.disk_notes().end() || note->second.empty()) return false;
+    // During the move, its first line names only the node and the epoch.
+    const std::string head = note->second.substr(0, note->second.find('\n'));
+    if (std::ranges::count(head, ' ') == 3) return true;
+    const Images noted = images_of(note->second);
+    for (std::size_t host = 0; host < world_.size(); ++host) {
+        if (head.starts_with("<?inquest " + host_name(world_, host) + " ") && fits(vm, host) &&
+            world_.host(host).guard()->hypervisor().can_take(vm.uuid, noted))
+            return false;
+    }
+    return std::ranges::any_of(noted, [&](const std::string& image) {
+        return std::ranges::count(agreed, storage_of(image), storage_of) == 0;
+    });
 }
 
 /// Only a release or a receipt takes a VM from an owner that has its lease.

@@ -42,6 +42,7 @@ class OutageCauses {
         Duration own_reset{};  ///< of a level with `self`
     };
 
+    bool awaits_author_of_note(const GuardedVm& vm) const;
     std::optional<Downtime> cause_at_owner(const GuardedVm& vm, std::size_t owner) const;
     std::optional<Downtime> cause_without_owner(const GuardedVm& vm) const;
     std::optional<Downtime> cause_of_proof(const GuardedVm& vm, std::size_t owner) const;
