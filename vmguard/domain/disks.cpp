@@ -62,6 +62,7 @@ Source source_of(const pugi::xml_node& holder) {
         case Kind::network:
             source.protocol = attribute(element, "protocol");
             source.name = attribute(element, "name");
+            source.config = attribute(element.child("config"), "file");
             for (const pugi::xml_node& host : element.children("host"))
                 source.hosts.push_back(host_of(host));
             break;

@@ -34,6 +34,7 @@ struct Source {
     std::string name;                ///< with rbd `pool/image`
     std::string pool;                ///< of libvirt
     std::vector<std::string> hosts;  ///< `192.0.2.1:6789`, `storage`, `[2001:db8::1]:3260`
+    std::string config;              ///< with rbd, a file in place of ceph.conf
 
     friend auto operator<=>(const Source&, const Source&) = default;
 };

@@ -4,6 +4,7 @@
 #include "vmguard/evidence/content.hpp"
 #include "vmguard/evidence/devices.hpp"
 #include "vmguard/evidence/marks.hpp"
+#include "vmguard/evidence/servers.hpp"
 #include "vmguard/evidence/shares.hpp"
 #include "vmguard/storage/as_owner.hpp"
 #include "vmguard/storage/base_images.hpp"
@@ -36,6 +37,24 @@ FoundDisk unknown(FoundDisk found, std::string what, std::string remedy) {
     return found;
 }
 
+/// One server in common is enough. The first answer is the whole list, so that the VM's owner
+/// renews the evidence after each change of it.
+FoundDisk by_servers(FoundDisk found, const Source& source, const std::string& image) {
+    const std::string path = source.config.empty() ? "/etc/ceph/ceph.conf" : source.config;
+    if (source.hosts.empty()) found.subject += " by " + path;
+    std::ifstream conf;
+    if (source.protocol == "rbd") conf.open(path);
+    DeviceNames servers{{""}};
+    for (const std::string& name : server_names(source.hosts, conf)) {
+        servers.names.front() += name + " ";
+        servers.names.push_back(name + " of ");
+    }
+    if (servers.names.size() > 1) return by_names(found, servers, image);
+    return unknown(found, "nothing on this node names the servers of " + found.name,
+                   source.hosts.empty() ? "put the cluster's fsid and mon_host into " + path
+                                        : "give its pool an address that all nodes reach");
+}
+
 bool is_mount_root(const fs::path& path) {
     struct statx found {};
     return ::statx(AT_FDCWD, path.c_str(), 0, 0, &found) == 0 &&
@@ -55,7 +74,11 @@ FoundDisk DiskFinder::disk(const Source& named) {
     if (is_path) return at_path(source.path);
     const FoundDisk found{domain::text_of(named), domain::text_of(named), Reach::local};
     const domain::Identity identity = storage::identify(source);
-    return identity.is_known() ? by_names(found, {{identity.disk}}) : found;
+    if (!identity.is_known()) return found;
+    const bool node_chooses_servers =
+        named.kind == Source::Kind::volume || (source.protocol == "rbd" && source.hosts.empty());
+    return node_chooses_servers ? by_servers(found, source, identity.disk)
+                                : by_names(found, {{identity.disk}});
 }
 
 FoundDisk DiskFinder::base(const Source& source) {

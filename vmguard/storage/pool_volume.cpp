@@ -14,8 +14,12 @@ using domain::Source;
 
 Source at(const fs::path& path) { return {.kind = Source::Kind::file, .path = path}; }
 
-Source served(const std::string& protocol, const std::string& name) {
-    return {.kind = Source::Kind::network, .protocol = protocol, .name = name};
+/// `source` is the <source> of a pool.
+Source served(const pugi::xml_node& source, const std::string& protocol, const std::string& name) {
+    Source image{.kind = Source::Kind::network, .protocol = protocol, .name = name};
+    for (const pugi::xml_node& host : source.children("host"))
+        image.hosts.push_back(domain::host_of(host));
+    return image;
 }
 
 /// The first entry of a folder whose name ends so; empty: there is none.
@@ -30,10 +34,11 @@ fs::path entry_ending(const fs::path& folder, const std::string& end) {
 }
 
 /// The volumes are called `unit:BUS:TARGET:LUN`.
-Source iscsi_unit(const fs::path& root, const std::string& target, const std::string& unit) {
+Source iscsi_unit(const fs::path& root, const pugi::xml_node& source, const std::string& unit) {
+    const std::string target = source.child("device").attribute("path").value();
     const std::string lun = unit.substr(unit.rfind(':') + 1);
     const fs::path device = entry_ending(root / "dev/disk/by-path", target + "-lun-" + lun);
-    return device.empty() ? served("iscsi", target + "/" + lun) : at(device);
+    return device.empty() ? served(source, "iscsi", target + "/" + lun) : at(device);
 }
 
 Source scsi_unit(const fs::path& root, const std::string& adapter, const std::string& unit) {
@@ -59,9 +64,8 @@ Source behind_volume(const fs::path& root, const Source& volume) {
     const pugi::xml_node source = pool.child("source");
     const std::string type = pool.attribute("type").value();
     if (type == "rbd" || type == "gluster")
-        return served(type, source.child_value("name") + ("/" + volume.name));
-    if (type.starts_with("iscsi"))
-        return iscsi_unit(root, source.child("device").attribute("path").value(), volume.name);
+        return served(source, type, source.child_value("name") + ("/" + volume.name));
+    if (type.starts_with("iscsi")) return iscsi_unit(root, source, volume.name);
     if (type == "scsi")
         return scsi_unit(root, source.child("adapter").attribute("name").value(), volume.name);
     if (type == "disk" || type == "mpath") return at(root / "dev" / volume.name);

@@ -4,6 +4,7 @@
 #include "vmguard/evidence/devices.hpp"
 #include "vmguard/evidence/disk_finder.hpp"
 #include "vmguard/evidence/marks.hpp"
+#include "vmguard/evidence/servers.hpp"
 #include "vmguard/evidence/shares.hpp"
 #include "vmguard/proxmox/config/assessment.hpp"
 #include "vmguard/proxmox/found_disks.hpp"
@@ -191,6 +192,44 @@ TEST_CASE("evidence: a local base image goes by its content, and a local disk by
         tree.put("base", content);
         CHECK(is_agreed(DiskFinder(terms, 10s).base(base), terms) == (content == "golden"));
     }
+}
+
+TEST_CASE("evidence: an RBD image without monitors goes by the cluster of the node's ceph.conf") {
+    const Tree tree;
+    const auto with = [&](const std::string& conf, const std::string& hosts = "") {
+        tree.put("conf", "[global]\n" + conf);
+        const std::string xml =
+            "<domain><devices><disk type='network'>"
+            "<source protocol='rbd' name='vms/web'><config file='" +
+            (tree.root / "conf").string() + "'/>" + hosts + "</source></disk></devices></domain>";
+        return DiskFinder({}, 10s).disk(domain::disks_of(xml).at(0).source);
+    };
+    const DiskTerms terms = on("n2", with("fsid = 1\nmon host = a,b,c"));
+    for (const char* same : {"fsid=1", "mon_host = d c", "\tmon-host = [v2:b:3300/0,v1:b:6789/0]"})
+        CHECK(is_agreed(with(same), terms));
+    for (const char* other : {"", "fsid = 2\nmon host = d # a", "mon host = a:6790", ";fsid = 1",
+                              "fsid = 2\n[client.copy]\nmon host = a"})
+        CHECK(objection_to(with(other), terms));
+    CHECK(lack_of_proof(with("mon host = 127.0.0.1")));
+    // The owner follows the monitors as they are replaced, and no other cluster.
+    const FoundDisk later = with("fsid = 1\nmon host = a,b,d");
+    CHECK(renewed_evidence({later}, terms) == on("n2", later).evidence);
+    CHECK(renewed_evidence({with("fsid = 2")}, terms) == terms.evidence);
+    // Monitors in the definition count for all nodes, and an edit that adds them is no conflict.
+    const FoundDisk fixed = with("fsid = 1", "<host name='a'/>");
+    CHECK(is_agreed(with("fsid = 2", "<host name='a'/>"), on("n2", fixed)));
+    CHECK(is_agreed(fixed, at_home(terms)));
+}
+
+TEST_CASE("evidence: ceph.conf speaks for a pool of libvirt only if it has one of its monitors") {
+    using Names = std::set<std::string>;
+    const auto names = [](const std::string& host) {
+        std::istringstream conf("[global]\nfsid = 1\nmon host = a [v2:[2001:db8::1]:3300]");
+        return server_names({host}, conf);
+    };
+    CHECK(names("[2001:db8::1]:6789") == Names{"1", "a", "2001:db8::1"});
+    CHECK(names("b") == Names{"b"});
+    CHECK(names("localhost").empty());
 }
 
 TEST_CASE("evidence: a device without a name may have one by its parts, or by DRBD") {

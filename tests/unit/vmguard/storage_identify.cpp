@@ -125,9 +125,9 @@ TEST_CASE("identities: a volume leads to the file or image behind it") {
     tree.put("run/libvirt/storage/nfs.xml",
              "<poolstate><pool type='netfs'><target><path>/srv</path></target></pool></poolstate>");
     tree.put("etc/libvirt/storage/ceph.xml",
-             "<pool type='rbd'><source><name>vms</name></source></pool>");
+             "<pool type='rbd'><source><name>vms</name><host name='a'/></source></pool>");
     tree.put("etc/libvirt/storage/san.xml",
-             "<pool type='iscsi'><source><device path='iqn.a'/></source></pool>");
+             "<pool type='iscsi'><source><host name='a'/><device path='iqn.a'/></source></pool>");
     const auto behind = [&](const char* text) {
         return text_of(behind_volume(tree.root, domain::parse_source(text)));
     };
@@ -135,6 +135,9 @@ TEST_CASE("identities: a volume leads to the file or image behind it") {
     CHECK(behind("volume ceph/web") == "rbd vms/web");
     CHECK(behind("volume san/unit:0:0:2") == "iscsi iqn.a/2");
     CHECK(behind("volume none/web").empty());
+    for (const char* text : {"volume ceph/web", "volume san/unit:0:0:2"})
+        CHECK(behind_volume(tree.root, domain::parse_source(text)).hosts ==
+              std::vector<std::string>{"a"});
 }
 
 }  // namespace
