@@ -4,11 +4,14 @@
 #include "fence/secrets_file.hpp"
 #include "fence/spawn.hpp"
 #include "heartbeat/service/log_line.hpp"
+#include "heartbeat/wire/bytes/binary_text.hpp"
 
 #include <fmt/format.h>
 
+#include <cctype>
 #include <cerrno>
 #include <cstdio>
+#include <cstdlib>
 #include <cstring>
 #include <fcntl.h>
 #include <filesystem>
@@ -38,6 +41,38 @@ std::string output_of_script(const std::string& script) {
     return output.erase(output.find_last_not_of(" \t\r\n") + 1);
 }
 
+/// The Kg key as ipmitool reads it from IPMI_KGKEY. Empty if it is malformed, or if a zero byte
+/// would cut it short; ipmitool pads it with zeros.
+std::string key_for_environment(std::string digits) {
+    constexpr std::size_t key_bytes_max = 20;
+    for (char& digit : digits)
+        digit = static_cast<char>(std::tolower(static_cast<unsigned char>(digit)));
+    std::string key(digits.size() / 2, '\0');
+    if (key.size() > key_bytes_max ||
+        !wire::read_hex(digits, std::as_writable_bytes(std::span(key))))
+        return "";
+    key.erase(key.find_last_not_of('\0') + 1);
+    return key.find('\0') == std::string::npos ? key : "";
+}
+
+/// Takes the Kg key from the agent, if the relay can pass it. The last line wins.
+std::string take_key(std::vector<FenceOption>& options, std::vector<FenceOption>& secrets) {
+    const auto is_key = [](const FenceOption& one) {
+        return one.name == "hexadecimal_kg" || one.name == "hexadecimal-kg";
+    };
+    std::string digits;
+    for (const auto* lines : {&options, &secrets}) {
+        for (const FenceOption& line : *lines) {
+            if (is_key(line)) digits = line.value;
+        }
+    }
+    std::erase_if(digits, [](char letter) { return letter == '"' || letter == ' '; });
+    if (key_for_environment(digits).empty()) return "";
+    std::erase_if(options, is_key);
+    std::erase_if(secrets, is_key);
+    return digits;
+}
+
 int fail(const std::string& what) {
     service::log_error("inquest-fenced", fmt::format("{}: {}", what, std::strerror(errno)));
     return 1;
@@ -48,14 +83,16 @@ int fail(const std::string& what) {
 void give_relayed_input(Launch& launch, AgentAction action, wire::AgentCall call,
                         std::vector<FenceOption> secrets) {
     IpmiLogin login = take_login(call.device.options, secrets);
+    std::string key = take_key(call.device.options, secrets);
     // The agent has its own message for a missing ipmitool.
     const bool is_installed = ::access(login.ipmitool.c_str(), X_OK) == 0;
     call.device.options.push_back({"ipmitool_path", is_installed ? own_file() : login.ipmitool});
     const Secrets others(std::move(secrets));
     launch.input = agent_input(action, call, others.pairs());
     launch.side_input =
-        fmt::format("{}\n{}\n{}\n", login.ipmitool, login.password_script, login.password);
+        fmt::format("{}\n{}\n{}\n{}\n", login.ipmitool, login.password_script, login.password, key);
     wipe(login.password);
+    wipe(key);
 }
 
 bool is_ipmitool_call(std::span<char*> arguments) {
@@ -82,6 +119,14 @@ int relay_to_ipmitool(std::span<char*> arguments) {
         if (std::string_view(passed[at]) != "-P" || *passed[at + 1] != '\0') continue;
         passed[at] = flag.data();
         passed[at + 1] = path.data();
+    }
+    // A daemon from before an upgrade writes no such line.
+    std::string key_flag = "-K";
+    if (std::string key; std::getline(side, key) && !key.empty()) {
+        // NOLINTNEXTLINE(concurrency-mt-unsafe): the relay has one thread
+        if (::setenv("IPMI_KGKEY", key_for_environment(key).c_str(), 1) != 0)
+            return fail("cannot pass the key to ipmitool");
+        passed.insert(passed.begin() + 1, key_flag.data());
     }
     passed.push_back(nullptr);
     ::execv(passed[0], passed.data());

@@ -129,3 +129,10 @@ def test_no_process_has_the_password_as_an_argument(lab: Lab, tmp_path: Path) ->
             says(order(line, bmc, what, secrets="noted"), "off" if what == "off" else "ready")
             noted = calls.read_text()
             expect("chassis power" in noted and bmc.password not in noted, f"{what}: {noted}")
+        for key, passed in (("4B657900", "IPMI_KGKEY=Key\n"), ("4B0079", " -y 4B0079 ")):
+            calls.write_text("")
+            login = f"password={bmc.password}\nhexadecimal_kg={key}"
+            fenced.secrets("noted", f"{login}\nipmitool_path={tool}\n")
+            order(line, bmc, "probe", secrets="noted")
+            noted = calls.read_text()
+            expect(passed in noted and (key in noted) == (key in passed), f"{key}: {noted}")
