@@ -33,7 +33,8 @@ LoginAdvice login_advice(Access access) {
     if (access == Access::no_privilege)
         return {
             403, "Permission denied",
-            "Inquest's page needs the privileges Sys.Audit on /, and VM.Audit on /vms and below.",
+            "Inquest's page needs Sys.Audit on / and /access, and VM.Audit on /vms and on every "
+            "guest.",
             "Ask for the role PVEAuditor, or log in as another user."};
     return {503, "Your log-in cannot be checked",
             "The API of Proxmox VE on this node is down or busy.",

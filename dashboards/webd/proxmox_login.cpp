@@ -7,7 +7,9 @@
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/write.hpp>
 #include <fmt/format.h>
+#include <nlohmann/json.hpp>
 
+#include <algorithm>
 #include <chrono>
 #include <memory>
 #include <utility>
@@ -17,17 +19,48 @@ namespace {
 
 constexpr std::uint16_t pvedaemon_port = 85;
 constexpr std::chrono::seconds check_time_max{8};
-constexpr std::size_t permissions_bytes_max = 64 * 1024;
+/// An administrator's permissions take 1 KiB for each guest in a pool.
+constexpr std::size_t response_bytes_max = 16 * 1024 * 1024;
 
 /// With HTTP/1.0 the response has no chunks, and ends with the connection.
-std::string permissions_request(std::string_view ticket, std::string_view path) {
+std::string access_request(std::string_view ticket, std::string_view list) {
     return fmt::format(
-        "GET /api2/json/access/permissions?path={} HTTP/1.0\r\n"
+        "GET /api2/json/access/{} HTTP/1.0\r\n"
         "Host: localhost\r\nConnection: close\r\nCookie: PVEAuthCookie={}\r\n\r\n",
-        path, ticket);
+        list, ticket);
 }
 
-/// One request to pvedaemon for each privilege. Lives as long as it waits for something.
+/// Null unless the request has succeeded.
+nlohmann::json data_in(const std::string& response) {
+    const std::size_t body = response.find("\r\n\r\n");
+    if (body == std::string::npos) return nullptr;
+    auto reply = nlohmann::json::parse(response.substr(body), nullptr, false);
+    return reply.contains("data") ? std::move(reply.at("data")) : nlohmann::json();
+}
+
+/// Refuses a user whom an ACL may except from a guest. The permissions omit each path on which
+/// the user has none, so the ACLs must name those paths.
+Access access_to_each_guest(const nlohmann::json& permissions, const nlohmann::json& acls) {
+    const auto has = [&](const std::string& path, const char* name) {
+        return permissions.contains(path) && permissions.at(path).contains(name);
+    };
+    const auto may_except = [&](const nlohmann::json& acl) {
+        if (!acl.contains("path") || !acl.at("path").is_string() || !acl.contains("roleid"))
+            return true;
+        const auto path = acl.at("path").get<std::string>();
+        if (path.starts_with("/vms/")) return !has(path, "VM.Audit");
+        // NoAccess on a pool, also an inherited one, overrides the roles on its guests.
+        return acl.at("roleid") == "NoAccess" && (path == "/" || path.starts_with("/pool")) &&
+               !(has(path, "VM.Audit") && permissions.at(path).at("VM.Audit") == 1);
+    };
+    if (!acls.is_array()) return Access::unchecked;
+    // Without this privilege the list of ACLs is incomplete.
+    return has("/access", "Sys.Audit") && std::none_of(acls.begin(), acls.end(), may_except)
+               ? Access::granted
+               : Access::no_privilege;
+}
+
+/// Asks pvedaemon for the permissions, then for the ACLs. Lives as long as it waits for something.
 class TicketCheck : public std::enable_shared_from_this<TicketCheck> {
  public:
     TicketCheck(boost::asio::io_context& io, std::string_view ticket, ProxmoxLogin::Decided decided)
@@ -43,7 +76,7 @@ class TicketCheck : public std::enable_shared_from_this<TicketCheck> {
     using Code = boost::system::error_code;
 
     void connect() {
-        request_ = permissions_request(ticket_, page_privileges.at(granted_).path);
+        request_ = access_request(ticket_, permissions_.is_null() ? "permissions" : "acl");
         response_.clear();
         socket_.async_connect(api_, [self = shared_from_this()](Code error) {
             if (error || !is_served_by_root(self->api_)) return self->end(Access::unchecked);
@@ -60,15 +93,19 @@ class TicketCheck : public std::enable_shared_from_this<TicketCheck> {
     }
 
     void receive() {
-        boost::asio::async_read(socket_,
-                                boost::asio::dynamic_buffer(response_, permissions_bytes_max),
+        boost::asio::async_read(socket_, boost::asio::dynamic_buffer(response_, response_bytes_max),
                                 [self = shared_from_this()](Code, std::size_t) { self->judge(); });
     }
 
     void judge() {
-        const Access access = access_in(response_, page_privileges.at(granted_));
-        if (access != Access::granted || !decided_ || ++granted_ == page_privileges.size())
-            return end(access);
+        if (!decided_) return;
+        if (!permissions_.is_null())
+            return end(access_to_each_guest(permissions_, data_in(response_)));
+        for (const Privilege& needed : page_privileges) {
+            const Access access = access_in(response_, needed);
+            if (access != Access::granted) return end(access);
+        }
+        permissions_ = data_in(response_);
         Code ignored;
         socket_.close(ignored);
         connect();
@@ -85,7 +122,7 @@ class TicketCheck : public std::enable_shared_from_this<TicketCheck> {
     boost::asio::ip::tcp::socket socket_;
     boost::asio::steady_timer timer_;
     std::string ticket_;
-    std::size_t granted_ = 0;  ///< of `page_privileges`
+    nlohmann::json permissions_;  ///< null until they have granted `page_privileges`
     std::string request_;
     std::string response_;
     ProxmoxLogin::Decided decided_;  ///< empty: it is over
