@@ -72,6 +72,8 @@ void HostReports::take(MemberId from, const ResourceReport& report, Instant now)
         known.findings = nullptr;
         known.findings_digest = 0;
     }
+    // A new boot reports before the ledger has it. The next entry notes what the host still owns.
+    if (now - known.heard > placement::report_age_max) known.owned.clear();
     known.report = report;
     known.heard = now;
     if (report.resources.ready) {
