@@ -74,13 +74,14 @@ Source unknown_source() {
 }
 
 bool holds_no_data(std::string_view path) {
-    const auto starts = {"/dev/accel",  "/dev/apex",      "/dev/bus/usb", "/dev/dri",
-                         "/dev/dvb",    "/dev/fb",        "/dev/fuse",    "/dev/hugepages",
-                         "/dev/input",  "/dev/kfd",       "/dev/kmsg",    "/dev/kvm",
-                         "/dev/net",    "/dev/null",      "/dev/nvidia",  "/dev/ppp",
-                         "/dev/random", "/dev/serial",    "/dev/shm",     "/dev/snd",
-                         "/dev/tty",    "/dev/uinput",    "/dev/urandom", "/dev/video",
-                         "/dev/zero",   "/run/hugepages", "/sys"};
+    const auto starts = {"/dev/accel",  "/dev/apex",   "/dev/bus/usb",  "/dev/dri",
+                         "/dev/dvb",    "/dev/fb",     "/dev/fuse",     "/dev/hugepages",
+                         "/dev/input",  "/dev/kfd",    "/dev/kmsg",     "/dev/kvm",
+                         "/dev/net",    "/dev/null",   "/dev/nvidia",   "/dev/ppp",
+                         "/dev/random", "/dev/serial", "/dev/shm",      "/dev/snd",
+                         "/dev/tty",    "/dev/uinput", "/dev/urandom",  "/dev/video",
+                         "/dev/zero",   "/proc/sys",   "/run/dbus",     "/run/hugepages",
+                         "/run/udev",   "/sys",        "/tmp/.X11-unix"};
     // A number may follow, and /dev/netapp/web is a logical volume.
     return std::ranges::any_of(starts, [&](std::string_view start) {
         if (!path.starts_with(start)) return false;
@@ -110,6 +111,10 @@ std::vector<Disk> extra_disks_of(std::string_view xml) {
         disks.push_back(
             extra_disk("<loader>", path_or_unknown(Source::Kind::file, loader.child_value())));
     return disks;
+}
+
+bool needs_evidence(const Disk& disk) {
+    return disk.source != unknown_source() && !holds_no_data(disk.source.path);
 }
 
 /// Other file systems may be mounted below a folder.

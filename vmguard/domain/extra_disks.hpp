@@ -2,8 +2,8 @@
 // persistent memory, a writable floppy, a shared folder, a SCSI device of the host, and storage in
 // raw arguments.
 //
-// A storage cut must cover them, and their writes must have ended before the next start. They are
-// never a reason to refuse a VM, or to mark it as drifted. Pure.
+// A storage cut must cover them, and their writes must have ended before the next start. They need
+// the same evidence as drives, but are never a reason to mark a VM as drifted. Pure.
 #pragma once
 
 #include "vmguard/domain/defect.hpp"
@@ -20,12 +20,14 @@ namespace inquest::domain {
 Disk extra_disk(std::string target, Source source);
 /// Of storage that may be anywhere. It has no identity.
 Source unknown_source();
-/// True for memory, and for the devices that are known to be no storage.
+/// True for memory, and for the devices and sockets that are known to be no storage.
 bool holds_no_data(std::string_view path);
 
 /// Of a domain's XML.
 std::vector<Disk> extra_disks_of(std::string_view xml);
 
+/// True if a node must prove that it has the agreed one (evidence.hpp).
+bool needs_evidence(const Disk& disk);
 /// True if a fence device can name its storage.
 bool can_be_cut(const Disk& disk, const Identity& identity);
 /// True if no fence device could ever cover it. That matters only in a cluster with a storage

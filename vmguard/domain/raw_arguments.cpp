@@ -53,7 +53,13 @@ class Properties {
         return last;
     }
 
-    bool is_on(std::string_view key) const { return is_listed(value(key), " on true yes "); }
+    /// A key alone is the short form of `key=on`.
+    bool is_on(std::string_view key) const {
+        const auto is_alone = [&](const Property& one) {
+            return one.key.empty() && one.value == key;
+        };
+        return is_listed(value(key), " on true yes ") || std::ranges::any_of(all_, is_alone);
+    }
 
  private:
     /// Two commas stand for one in a value.
@@ -160,7 +166,7 @@ HostPath::Use use_of(const std::string& option, const std::string& key,
         return HostPath::Use::created;
     if (option == "chardev") {
         const bool creates = std::ranges::any_of(properties.all(), [](const auto& one) {
-            return one.key.empty() && is_listed(one.value, " file server ");
+            return one.key.empty() && one.value == "file";
         });
         return creates || properties.is_on("server") ? HostPath::Use::created
                                                      : HostPath::Use::optional;

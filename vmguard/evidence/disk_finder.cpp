@@ -129,7 +129,8 @@ FoundDisk DiskFinder::at_path(const fs::path& path) {
         return unknown({path, path}, path.string() + " cannot be examined: " + error.message(),
                        "check its storage on this node");
     if (S_ISBLK(file.st_mode)) return by_names({path, path}, device_names("/sys", file.st_rdev));
-    if (!S_ISREG(file.st_mode) && !S_ISDIR(file.st_mode)) return {path, path};
+    const bool is_data_folder = S_ISDIR(file.st_mode) && !(real / "").string().starts_with("/dev/");
+    if (!S_ISREG(file.st_mode) && !is_data_folder) return {path, path};
     const bool is_plain =
         S_ISREG(file.st_mode) && !fs::is_symlink(path, error) && !is_mount_root(real);
     const std::string subject = is_plain ? path.parent_path() : path;

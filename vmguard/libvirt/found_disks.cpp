@@ -44,7 +44,7 @@ std::vector<FoundDisk> found_disks(const DomainOnNode& vm, Duration patience) {
         for (const Source& base : disk.backing) add(base, finder.base(base));
     }
     for (const domain::Disk& disk : domain::extra_disks_of(vm.xml)) {
-        if (!domain::is_beyond_cuts(disk)) add(disk.source, finder.disk(disk.source));
+        if (domain::needs_evidence(disk)) add(disk.source, finder.disk(disk.source));
     }
     for (const domain::Disk& image : open_chains_of(vm.xml)) {
         for (const FoundDisk& base : finder.below(image))

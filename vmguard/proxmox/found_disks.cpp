@@ -24,6 +24,12 @@ std::vector<domain::FoundDisk> found_disks(const Survey& cluster, const std::set
     evidence::DiskFinder finder(terms, patience);
     std::vector<domain::FoundDisk> found;
     for (const Place& place : places) {
+        // Nothing vouches for it, since another node's path may lie on another storage.
+        if (!place.mapping.empty()) {
+            found.push_back(
+                finder.folder("the directory mapping " + place.mapping, place.source.path));
+            continue;
+        }
         const auto add = [&](domain::FoundDisk disk) {
             disk.is_vouched = disk.reach == domain::FoundDisk::Reach::shared &&
                               is_mounted_by_proxmox(cluster, place.source.path);

@@ -72,7 +72,7 @@ void add_media_notes(const DriverTraits& format, const Candidate& vm,
     }
 }
 
-/// Extra disks get warnings, where drives get refusals.
+/// Only a lack of evidence refuses an extra disk.
 void add_extra_disks(const DriverTraits& format, const Enrollment& enrollment,
                      const domain::Identify& identify, wire::VmLookupResult& answer) {
     const Candidate& vm = enrollment.candidate;

@@ -58,6 +58,12 @@ void warn_of_unshared_disks(const Command& command, const api::Status& status) {
         if (lack)
             say(fmt::format("warning: {} will lose its failover with release 0.6: {}\n", vm.name,
                             lack->line()));
+        else if (!is_proxmox &&
+                 std::ranges::count(vm.findings, "uncovered", &api::VmFinding::kind) > 0)
+            say(
+                fmt::format("warning: {} will lose its failover with release 0.6 if it writes a "
+                            "local folder or file beside its drives: see `inquest doctor`\n",
+                            vm.name));
     }
 }
 

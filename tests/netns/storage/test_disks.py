@@ -67,7 +67,8 @@ def test_a_copy_of_a_domain_is_refused_by_every_name(lab: Lab) -> None:
 @needs(**CLUSTER)
 def test_every_node_says_why_a_start_failed(lab: Lab) -> None:
     folder = "/var/lib/libvirt/projects"
-    mounted = f"<filesystem><source dir='{folder}'/><target dir='p'/></filesystem></devices>"
+    inside = f"<source dir='{folder}'/><target dir='p'/><readonly/>"
+    mounted = f"<filesystem>{inside}</filesystem></devices>"
     lab.must("n1", "mkdir", folder)
     definition = power.home(lab.record(), "n1") / "libvirt/etc/vm1.xml"
     definition.write_text(definition.read_text().replace("</devices>", mounted))

@@ -6,6 +6,7 @@
 #include "vmguard/evidence/marks.hpp"
 #include "vmguard/evidence/servers.hpp"
 #include "vmguard/evidence/shares.hpp"
+#include "vmguard/libvirt/found_disks.hpp"
 #include "vmguard/proxmox/config/assessment.hpp"
 #include "vmguard/proxmox/found_disks.hpp"
 #include "vmguard/rules/enrollment.hpp"
@@ -287,6 +288,50 @@ TEST_CASE("evidence: on Proxmox VE every volume that is only called shared needs
     CHECK(places_of("rootfs: data:200/a.raw\nmp0: /home,mp=/home,shared=1\n"
                     "mp1: /usr/share,mp=/a,shared=1,ro=1\nmp2: san:vm-200-disk-1,mp=/b\n",
                     true) == std::vector<std::string>{"/data/images/200/a.raw", "/home", "vg0"});
+}
+
+TEST_CASE("evidence: a host folder needs some if the guest writes data there") {
+    CHECK(places_of("args: -virtfs local,path=/a -virtfs local,path=/b,readonly "
+                    "-fsdev local,path=/dev/shm/c -drive file=/d\n",
+                    false) == std::vector<std::string>{"/a", "/d"});
+    CHECK(places_of("lxc.mount.entry: /a a none bind\nlxc.mount.entry = /b\\040c b none bind\n"
+                    "lxc.mount.entry: /d d none bind,ro\nlxc.mount.entry: /run/udev e none bind\n"
+                    "lxc.mount.entry: /dev/net/tun dev/net/tun none bind\n",
+                    true) == std::vector<std::string>{"/a", "/b c"});
+    const domain::Source devices{.kind = domain::Source::Kind::directory, .path = "/dev"};
+    CHECK_FALSE(lack_of_proof(DiskFinder({}, 10s).disk(devices)));
+}
+
+TEST_CASE("evidence: a local folder keeps a libvirt VM on its node, unless it is read-only") {
+    const Tree tree;
+    tree.put("projects/file", "");
+    const auto with = [&](const std::string& more) {
+        const std::string xml = "<domain><devices><filesystem><source dir='" +
+                                (tree.root / "projects").string() + "'/>" + more +
+                                "</filesystem></devices></domain>";
+        return vmguard::found_disks({xml, tree.root, {}, {}}, 10s);
+    };
+    CHECK(with("<readonly/>").empty());
+    const FoundDisk folder = with("").at(0);
+    CHECK(lack_of_proof(folder));
+    CHECK_FALSE(objection_to(folder, on("n1", folder)));
+    CHECK(objection_to(folder, on("n2", folder)));
+}
+
+TEST_CASE("evidence: a directory mapping has one subject, whatever its path on a node") {
+    const Tree tree;
+    const auto mapped_to = [&](const std::string& folder) {
+        tree.put(folder + "/file", "");
+        proxmox::Survey cluster;
+        cluster.folder_mappings["share"] = tree.root / folder;
+        cluster.guests["200"] = {"n1", false, proxmox::parse_vm_file("virtiofs0: share\n")};
+        return proxmox::found_disks(cluster, proxmox::assess(cluster, "200").places, {}, 10s).at(0);
+    };
+    const FoundDisk first = mapped_to("a"), second = mapped_to("b");
+    CHECK(first.subject == second.subject);
+    CHECK(lack_of_proof(first));
+    CHECK_FALSE(objection_to(first, on("n1", first)));
+    CHECK(objection_to(second, on("n2", first)));
 }
 
 TEST_CASE("evidence: a ZFS pool that is called shared is each node's own") {

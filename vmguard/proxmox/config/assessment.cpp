@@ -6,6 +6,7 @@
 #include "vmguard/proxmox/config/protection.hpp"
 
 #include <algorithm>
+#include <optional>
 #include <sstream>
 #include <string_view>
 #include <strings.h>
@@ -285,50 +286,57 @@ Assessment assess_container(const Survey& cluster, const std::string& id, const 
     return container;
 }
 
-/// `entry` is a line of fstab(5), which may follow an equals sign.
-bool mounts_storage(const std::string& entry) {
+/// What a line of fstab(5) mounts, if that may be written storage. The line may follow an equals
+/// sign.
+std::optional<std::string> mounted_by(const std::string& entry) {
     std::string source, place, type, options;
     std::istringstream(entry.substr(entry.starts_with('=') ? 1 : 0)) >> source >> place >> type >>
         options;
     static const std::set<std::string> in_memory{"cgroup", "cgroup2", "devpts", "mqueue",
                                                  "proc",   "sysfs",   "tmpfs"};
     const bool is_readonly = ("," + options + ",").find(",ro,") != std::string::npos;
-    return !in_memory.contains(type) && !domain::holds_no_data(source) &&
-           (!is_readonly || source.starts_with("/dev/"));
+    if (in_memory.contains(type) || (is_readonly && !source.starts_with("/dev/")))
+        return std::nullopt;
+    for (std::size_t space = 0; (space = source.find("\\040", space)) != std::string::npos;)
+        source.replace(space, 4, " ");
+    return source;
 }
 
-std::vector<domain::Disk> extra_disks_of(const Survey& cluster, const Keys& settings) {
-    auto disks = domain::disks_in_arguments(domain::split_arguments(value_of(settings, "args")));
-    const auto add = [&](const std::string& key, Source::Kind kind, const std::string& path) {
+void add_extra_disk(const domain::Disk& disk, const std::string& mapping, Assessment& vm) {
+    vm.extra_disks.push_back(disk);
+    if (domain::needs_evidence(disk)) vm.places.insert({.source = disk.source, .mapping = mapping});
+}
+
+void add_extra_disks(const Survey& cluster, const Keys& settings, Assessment& vm) {
+    for (const domain::Disk& disk :
+         domain::disks_in_arguments(domain::split_arguments(value_of(settings, "args"))))
+        add_extra_disk(disk, "", vm);
+    const auto add = [&](const std::string& key, Source::Kind kind, const std::string& path,
+                         const std::string& mapping = "") {
         if (domain::holds_no_data(path)) return;
-        disks.push_back(domain::extra_disk(key, path.starts_with('/')
-                                                    ? Source{.kind = kind, .path = path}
-                                                    : domain::unknown_source()));
+        const Source source =
+            path.starts_with('/') ? Source{.kind = kind, .path = path} : domain::unknown_source();
+        add_extra_disk(domain::extra_disk(key, source), mapping, vm);
     };
     for (const auto& [key, value] : settings) {
-        if (is_numbered(key, {"virtiofs"}))
-            add(key, Source::Kind::directory,
-                value_of(cluster.folder_mappings,
-                         value_of(parse_options(value, "dirid"), "dirid")));
+        if (is_numbered(key, {"virtiofs"})) {
+            const std::string mapping = value_of(parse_options(value, "dirid"), "dirid");
+            add(key, Source::Kind::directory, value_of(cluster.folder_mappings, mapping), mapping);
+        }
         if (is_numbered(key, {"dev"}) && !is_on(parse_options(value, "path"), "deny-write"))
             add(key, Source::Kind::block, value_of(parse_options(value, "path"), "path"));
     }
     std::istringstream entries(value_of(settings, "lxc.mount.entry"));
     for (std::string entry; std::getline(entries, entry);) {
-        if (mounts_storage(entry))
-            add("lxc.mount.entry", Source::Kind::directory,
-                entry.substr(0, entry.find_first_of(" \t")));
+        if (const auto source = mounted_by(entry))
+            add("lxc.mount.entry", Source::Kind::directory, *source);
     }
-    return disks;
 }
 
 Assessment assess_with(const Survey& cluster, const std::string& id, const Keys& settings) {
     Assessment vm = cluster.guest(id).is_container ? assess_container(cluster, id, settings)
                                                    : assess_vm(cluster, id, settings);
-    vm.extra_disks = extra_disks_of(cluster, settings);
-    for (const domain::Disk& disk : vm.extra_disks) {
-        if (!domain::is_beyond_cuts(disk)) vm.places.insert({.source = disk.source});
-    }
+    add_extra_disks(cluster, settings, vm);
     vm.problems.insert(vm.problems.end(), vm.ties.begin(), vm.ties.end());
     if (cluster.in_ha.contains(id)) vm.problems.push_back(ha_conflict(cluster, id));
     if (is_on(settings, "template"))

@@ -18,6 +18,7 @@ namespace inquest::proxmox {
 struct Place {
     domain::Source source{};
     std::string volume_group{};  ///< instead of a source
+    std::string mapping{};       ///< of directory.cfg, which gives each node a path of its own
 
     friend auto operator<=>(const Place&, const Place&) = default;
 };
