@@ -8,11 +8,6 @@
 namespace inquest::domain {
 namespace {
 
-bool is_this_node(const std::string& host) {
-    return host.starts_with("/") || host.starts_with("127.") || host.starts_with("[::1]") ||
-           host == "localhost" || host.starts_with("localhost:");
-}
-
 bool has_name(const std::vector<AgreedDisk>& agreed, std::uint64_t AgreedDisk::*part,
               const std::string& name) {
     const std::uint64_t digest = digest_of(name);
@@ -54,6 +49,11 @@ bool Identity::matches(std::uint64_t digest) const {
            std::any_of(storage_names.begin(), storage_names.end(), [&](const std::string& name) {
                return digest_of(named_after(name).disk) == digest;
            });
+}
+
+bool is_this_node(const std::string& host) {
+    return host.starts_with("/") || host.starts_with("127.") || host.starts_with("[::1]") ||
+           host == "::1" || host == "localhost" || host.starts_with("localhost:");
 }
 
 /// Ceph, Gluster and iSCSI have many addresses for one image, so the address is no part of its

@@ -37,6 +37,8 @@ struct Identity {
 
 using Identify = std::function<Identity(const Source&)>;
 
+/// True for a socket's path and a loopback address, which may have a port.
+bool is_this_node(const std::string& host);
 /// Of a source that QEMU reaches over the network. Unknown for a service on the node itself.
 Identity network_identity(const Source& source);
 

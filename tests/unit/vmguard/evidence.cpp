@@ -334,6 +334,31 @@ TEST_CASE("evidence: a directory mapping has one subject, whatever its path on a
     CHECK(objection_to(second, on("n2", first)));
 }
 
+TEST_CASE("evidence: a storage plugin is not believed if each node asks itself") {
+    const auto places = [](const std::string& storage, const std::string& volume) {
+        proxmox::Survey cluster;
+        cluster.storages = proxmox::parse_sections(storage + "\n\tshared 1\n");
+        cluster.guests["200"] = {"n1", false, proxmox::parse_vm_file("scsi0: san:" + volume)};
+        return proxmox::assess(cluster, "200").places;
+    };
+    for (const char* storage :
+         {"drbd: san\n\tcontroller 192.0.2.1,192.0.2.2", "storpool: san",
+          "truenasplugin: san\n\tapi_host 192.0.2.1", "iscsi: san\n\tportal 127.0.0.1"})
+        CHECK(places(storage, "vm-200-disk-1").empty());
+    for (const char* storage :
+         {"zfs: san\n\tportal 127.0.0.1", "iscsidirect: san\n\tportal ::1",
+          "purestorage: san\n\taddress https://192.0.2.1,https://localhost:8443"}) {
+        const auto own = places(storage, "vm-200-disk-1");
+        REQUIRE(own.size() == 1);
+        CHECK(lack_of_proof(proxmox::found_disks({}, own, {}, 10s).at(0)));
+    }
+    for (const char* storage : {"drbd: san", "drbd: san\n\tcontroller localhost"}) {
+        const auto replica = places(storage, "pm-1a2b3c4d_200");
+        REQUIRE(replica.size() == 1);
+        CHECK(replica.begin()->source.path == "/dev/drbd/by-res/pm-1a2b3c4d/0");
+    }
+}
+
 TEST_CASE("evidence: a ZFS pool that is called shared is each node's own") {
     proxmox::Survey cluster;
     cluster.storages = proxmox::parse_sections("zfspool: tank\n\tpool tank\n\tshared 1\n");

@@ -1,6 +1,7 @@
 #include "vmguard/proxmox/config/assessment.hpp"
 
 #include "vmguard/domain/extra_disks.hpp"
+#include "vmguard/domain/identity.hpp"
 #include "vmguard/domain/raw_arguments.hpp"
 #include "vmguard/proxmox/config/needs.hpp"
 #include "vmguard/proxmox/config/protection.hpp"
@@ -98,7 +99,46 @@ domain::Disk host_disk(const std::string& drive, const Keys& options, const Keys
     return disk;
 }
 
-/// A storage without a path or a volume group asks a server that storage.cfg names for all nodes.
+/// The server that each node would find on itself; empty: the storage names none. Plugins choose
+/// their own keys, whose values may be lists or URLs.
+std::string loopback_server(const Keys& storage) {
+    const auto endings = {"address", "controller", "host", "portal", "portals", "server"};
+    for (const auto& setting : storage) {
+        const auto ends_key = [&](const char* ending) { return setting.first.ends_with(ending); };
+        if (std::ranges::none_of(endings, ends_key)) continue;
+        std::string list = setting.second;
+        std::ranges::replace(list, ',', ' ');
+        std::istringstream hosts(list);
+        for (std::string host; hosts >> host;) {
+            if (const std::size_t slashes = host.find("//"); slashes != std::string::npos)
+                host.erase(0, slashes + 2);
+            if (domain::is_this_node(host)) return host;
+        }
+    }
+    return "";
+}
+
+/// As get_dev_path in LINSTORPlugin.pm. A resource `pm-1a2b3c4d` has `_ID` after it in Proxmox VE.
+Source linstor_device(const std::string& volume) {
+    const std::string resource =
+        volume.starts_with("pm-") ? volume.substr(0, volume.find('_')) : volume;
+    return {.kind = Source::Kind::block, .path = "/dev/drbd/by-res/" + resource + "/0"};
+}
+
+/// A plugin shows a volume only once it is activated, so its server must be the same for all nodes.
+/// LINSTOR's default is `localhost`, but its replicas are always there, and DRBD names their peers.
+void add_served_place(const Keys& storage, const std::string& volume, Assessment& vm) {
+    const std::string type = value_of(storage, "type"), server = loopback_server(storage);
+    // The name of an `iscsi` volume has the LUN's WWID. Gluster's servers form one pool.
+    if (type == "rbd" || type == "iscsi" || type == "glusterfs") return;
+    if (type == "drbd" && (!server.empty() || !storage.contains("controller")))
+        vm.places.insert({.source = linstor_device(volume)});
+    else if (!server.empty())
+        vm.places.insert({.source = {.kind = Source::Kind::network,
+                                     .protocol = type,
+                                     .name = volume + " at " + server}});
+}
+
 void add_place(const Keys& storage, const std::string& volume, Assessment& vm) {
     const Source source = host_source(storage, volume);
     if (!is_shared_storage(storage)) return;
@@ -106,6 +146,8 @@ void add_place(const Keys& storage, const std::string& volume, Assessment& vm) {
         vm.places.insert({.volume_group = storage.at("vgname")});
     else if (!source.path.empty())
         vm.places.insert({.source = source});
+    else
+        add_served_place(storage, volume, vm);
 }
 
 void add_local_resource(const std::string& name, Assessment& vm) {
