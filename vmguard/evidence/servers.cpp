@@ -1,5 +1,7 @@
 #include "vmguard/evidence/servers.hpp"
 
+#include "vmguard/domain/identity.hpp"
+
 #include <algorithm>
 #include <sstream>
 
@@ -16,9 +18,7 @@ void add_servers(std::set<std::string>& names, std::string list) {
         if (name.starts_with("v1:") || name.starts_with("v2:")) name.erase(0, 3);
         if (name.ends_with(":3300") || name.ends_with(":6789") || name.ends_with(":3260"))
             name.erase(name.rfind(':'));
-        const bool is_loopback =
-            name.starts_with("127.") || name.starts_with("::1") || name.starts_with("localhost");
-        if (!name.empty() && !is_loopback) names.insert(name);
+        if (!name.empty() && !domain::is_this_node(name)) names.insert(name);
     }
 }
 
