@@ -5,6 +5,7 @@ from __future__ import annotations
 import shutil
 from typing import Any
 
+import ceph_lab
 import hypervisor
 import power
 import proxmox
@@ -12,7 +13,7 @@ import ticker
 from check import ask, eventually, expect, needs, stays
 from chores import must, on_source, shown, source_of
 from guests import await_boot, expect_no_twins, hosts, start_guarded
-from laboratory import Lab
+from laboratory import Lab, Output
 from service_lab import put_on_share
 
 CLUSTER: dict[str, Any] = {"nodes": 3, "vms": 2, "members": "ledger"}
@@ -97,6 +98,40 @@ def test_firmware_state_needs_the_agreed_folder(lab: Lab) -> None:
     eventually(lambda: lab.run("n1", "inquest", "vm", "guard", "vm1").code == 0, "it is guarded")
     mount_copy(lab, "n2")
     await_fits(lab, "vm1", "n3")
+
+
+@needs(**CLUSTER)
+def test_a_folder_that_the_guest_writes_must_be_the_same(lab: Lab) -> None:
+    def guard_with(folder: str) -> Output:
+        lab.must("n1", "mkdir", "-p", folder)
+        device = f"<filesystem><source dir='{folder}'/><target dir='p'/></filesystem></devices>"
+        define(lab, hypervisor.domain_xml("vm1").replace("</devices>", device))
+        must(lab, "n1", "define", "/etc/libvirt/vm1.xml")
+        return lab.run("n1", "inquest", "vm", "guard", "vm1")
+
+    said = guard_with("/run/projects")
+    expect(said.code != 0 and "on this node alone" in " ".join(said.err.split()), f"{said}")
+    expect(guard_with("/srv/projects").code == 0, "a shared folder is accepted")
+    mount_copy(lab, "n2")
+    await_fits(lab, "vm1", "n3")
+
+
+@needs(ceph="apart", bound=420, **CLUSTER)
+def test_an_image_of_another_ceph_is_not_booted(lab: Lab) -> None:
+    """The definition names no monitor, so each node's own file chooses the cluster."""
+    plan = lab.record().plan
+    for node in ("n1", "n3"):
+        lab.must(node, "cp", f"{ceph_lab.folder(lab.name)}/ceph.conf", "/run/ceph.conf")
+    lab.must("n2", "sh", "-c", "printf '[global]\\nmon_host = 192.0.2.250\\n' >/run/ceph.conf")
+    xml = ceph_lab.domain_xml(plan, "vm1")
+    define(lab, xml.replace(ceph_lab.hosts_xml(plan), "<config file='/run/ceph.conf'/>"))
+    start_guarded(lab, "n1", "vm1")
+    await_fits(lab, "vm1", "n3")
+    said = lab.run("n1", "inquest", "vm", "move", "vm1", "n2")
+    expect(said.code != 0 and "another disk" in " ".join(said.err.split()), f"no move: {said}")
+    lab.must("n1", "inquest", "vm", "move", "vm1", "n3", "--restart")
+    await_boot(lab, "vm1", 2)
+    expect(hosts(lab, "vm1") == ["n3"], "it runs on the other node of its own Ceph")
 
 
 @needs(proxmox=True, **CLUSTER)
