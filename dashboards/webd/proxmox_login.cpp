@@ -44,6 +44,12 @@ Access access_to_each_guest(const nlohmann::json& permissions, const nlohmann::j
     const auto has = [&](const std::string& path, const char* name) {
         return permissions.contains(path) && permissions.at(path).contains(name);
     };
+    // NoAccess leaves no privilege on its path, and a role that propagates hides it below.
+    const auto passes_a_role_down = [&](const std::string& path) {
+        if (!permissions.contains(path)) return false;
+        const nlohmann::json& flags = permissions.at(path);
+        return std::find(flags.begin(), flags.end(), 1) != flags.end();
+    };
     const auto may_except = [&](const nlohmann::json& acl) {
         if (!acl.contains("path") || !acl.at("path").is_string() || !acl.contains("roleid"))
             return true;
@@ -51,7 +57,7 @@ Access access_to_each_guest(const nlohmann::json& permissions, const nlohmann::j
         if (path.starts_with("/vms/")) return !has(path, "VM.Audit");
         // NoAccess on a pool, also an inherited one, overrides the roles on its guests.
         return acl.at("roleid") == "NoAccess" && (path == "/" || path.starts_with("/pool")) &&
-               !(has(path, "VM.Audit") && permissions.at(path).at("VM.Audit") == 1);
+               !passes_a_role_down(path);
     };
     if (!acls.is_array()) return Access::unchecked;
     // Without this privilege the list of ACLs is incomplete.

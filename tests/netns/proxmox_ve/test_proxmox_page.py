@@ -27,6 +27,7 @@ CURL = ("curl", "-sk", "--noproxy", "*", "--max-time", "120")
 USERS: dict[str, dict[str, object]] = {
     "auditor": {"Sys.Audit": 1, "VM.Audit": 1},
     "auditor-by-two-roles": {"Sys.Audit": 1, "/vms": {"VM.Audit": 1}, "/pool": {"VM.Audit": 1}},
+    "auditor-with-a-pool": {"Sys.Audit": 1, "VM.Audit": 1, "/pool/payroll": {"Pool.Audit": 1}},
     "blind-to-acls": {"Sys.Audit": 0, "VM.Audit": 1},
     "no-access-to-a-guest": {"Sys.Audit": 1, "VM.Audit": 1, "/vms/100": {}},
     "no-access-to-a-pool": {"Sys.Audit": 1, "VM.Audit": 1, "/pool/payroll": {}},
