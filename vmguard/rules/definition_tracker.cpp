@@ -133,7 +133,8 @@ ActionRequest DefinitionTracker::start(const DriverTraits& format, const LocalVm
             .disks = look_.moved.empty() ? vm.desired->disks : std::vector<AgreedDisk>(),
             .has_seen_last_run = ran_ != Instant(),
             .note_owner = note_owner(vm, desired),
-            .ready_peers = std::move(peers)};
+            .ready_peers = std::move(peers),
+            .off_nodes = desired.off};
 }
 
 void DefinitionTracker::look_at(const LocalVm& vm, const Step& step) {

@@ -57,6 +57,13 @@ bool lies_on_agreed_storages(const Note& note, const std::vector<AgreedDisk>& ag
     });
 }
 
+/// Its guest has ended on every storage. An owner in between may have followed the note, and may
+/// have been cut off before it wrote its own.
+bool is_from_last_owner_that_is_off(const Note& note, const ActionRequest& start) {
+    return note.epoch + 1 == start.note_owner->epoch &&
+           std::ranges::count(start.off_nodes, note.node) > 0;
+}
+
 /// For the node that wrote the note. A local file has another identity after each boot.
 bool are_own_disks(const Note& note, const std::vector<domain::Disk>& disks,
                    const domain::Identify& identify) {
@@ -97,9 +104,10 @@ tl::expected<ActionRequest, ActionError> follow_note(const DriverTraits& format,
         return start;
     const bool is_own = read.node == start.note_owner->node;
     const std::vector<AgreedDisk> found = domain::agreed_disks(disks, identify, read.disks);
-    const bool has_them = is_own
-                              ? !found.empty() && are_own_disks(read, disks, identify)
-                              : found == read.disks && lies_on_agreed_storages(read, start.disks);
+    const bool are_free =
+        lies_on_agreed_storages(read, start.disks) || is_from_last_owner_that_is_off(read, start);
+    const bool has_them = is_own ? !found.empty() && are_own_disks(read, disks, identify)
+                                 : found == read.disks && are_free;
     if (read.disks.empty() || !has_them) {
         // The nodes take turns after such a failure, so the VM gets back to the note's node.
         if (!read.disks.empty() && std::ranges::count(start.ready_peers, read.node) > 0)

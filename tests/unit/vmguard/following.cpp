@@ -254,12 +254,13 @@ TEST_CASE("following: a snapshot is marked first, and agreed on when others reac
 /// The start on n2 after the death of `host`, by its note.
 tl::expected<ActionRequest, ActionError> next_start(
     const Host& host, const std::string& node = "n2", std::uint64_t epoch = 2,
-    const std::vector<std::string>& ready_peers = {}) {
+    const std::vector<std::string>& ready_peers = {}, const std::vector<std::string>& off = {}) {
     return follow_note(libvirt_xml(),
                        {.definition = host.agreed,
                         .disks = host.duty.disks,
                         .note_owner = NoteOwner{web, 0, node, epoch},
-                        .ready_peers = ready_peers},
+                        .ready_peers = ready_peers,
+                        .off_nodes = off},
                        host.note, identity_of);
 }
 
@@ -284,6 +285,10 @@ TEST_CASE("following: a node that is cut off tells its successor by a note") {
         host.seen.live = host.seen.defined = vm(disk("/vms/top"));
         host.pass(1s);
         CHECK_FALSE(next_start(host));
+        CHECK_FALSE(next_start(host, "n2", 2, {}, {"n3"}));
+        CHECK(first_disk(next_start(host, "n2", 2, {}, {"n1"}).value().definition) == "/vms/top");
+        // The owner in between may run it there, behind a cut of the agreed storage.
+        CHECK_FALSE(next_start(host, "n3", 3, {}, {"n1"}));
     }
     SUBCASE("a local disk brings the VM back to its node") {
         host.seen.live = host.seen.defined = vm(disk("/local/new"));
