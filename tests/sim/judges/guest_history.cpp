@@ -156,6 +156,8 @@ void GuestHistory::follow(const World& world, const VmUuid& vm, std::size_t host
     const Hypervisor::Domain* domain = hypervisor.active_domain(vm);
     AtHost& here = record.known.at[host];
     if (domain != nullptr || hypervisor.has_late_writes(vm)) here.had_process = now;
+    if (domain != nullptr && world.host(host).guard()->runs())
+        here.has_block_job = !domain->mirror.empty();
     if (domain != nullptr && hypervisor.is_migrating(vm)) {
         if (now - std::exchange(record.known.migrated, now) > sample_interval) {
             record.known.migration_began = now;

@@ -23,6 +23,7 @@ class GuestHistory : public Watcher {
         Period unreadable{};   ///< the newest time in which reads have hung or failed throughout
         Moment read_stuck{};   ///< a single read of the host has begun to hang then
         Moment had_process{};  ///< the host had a process or a write of the VM then
+        bool has_block_job = false;  ///< as its guard could last see it
     };
     /// The cluster gets three tries for each fault or command. Further ones buy it no time.
     struct Tries {

@@ -77,24 +77,26 @@ std::optional<Downtime> OutageCauses::cause(const GuardedVm& vm) const {
                                                              : std::nullopt;
 }
 
-/// A node that was cut off was moving the VM's disks, or has moved them to another storage and
-/// cannot run the VM now.
+/// A node that was cut off was moving the VM's disks, or has moved them to another storage. It
+/// cannot run the VM now, or has not seen the end of that block job either.
 bool OutageCauses::awaits_author_of_note(const GuardedVm& vm) const {
     const Images agreed = agreed_images(vm);
     const auto note = world_.disk_notes().find(note_file(vm, agreed));
     if (note == world_.disk_notes().end() || note->second.empty()) return false;
-    // During the move, its first line names only the node and the epoch.
     const std::string head = note->second.substr(0, note->second.find('\n'));
-    if (std::ranges::count(head, ' ') == 3) return true;
     const Images noted = images_of(note->second);
     for (std::size_t host = 0; host < world_.size(); ++host) {
         if (head.starts_with("<?inquest " + host_name(world_, host) + " ") && fits(vm, host) &&
+            !guests_.of(vm.uuid).at[host].has_block_job &&
             world_.host(host).guard()->hypervisor().can_take(vm.uuid, noted))
             return false;
     }
-    return std::ranges::any_of(noted, [&](const std::string& image) {
+    // During the job, the first line names only the node and the epoch.
+    if (std::ranges::count(head, ' ') == 3) return true;
+    const auto is_elsewhere = [&](const std::string& image) {
         return std::ranges::count(agreed, storage_of(image), storage_of) == 0;
-    });
+    };
+    return std::ranges::any_of(noted, is_elsewhere);
 }
 
 /// Only a release or a receipt takes a VM from an owner that has its lease.
