@@ -1,6 +1,7 @@
 #include "heartbeat/guests/vm_requests.hpp"
 
 #include "heartbeat/base/shell_word.hpp"
+#include "heartbeat/core/cluster/condemnation_rules.hpp"
 #include "heartbeat/core/cluster/move_rules.hpp"
 #include "heartbeat/core/cluster/saved_memory.hpp"
 #include "heartbeat/core/cluster/service_options.hpp"
@@ -91,6 +92,20 @@ bool is_redefined_since(const wire::VmGuardChange& change, const ClusterState& s
                         const GuardedVm& vm) {
     return !change.seen_definition.empty() && vm.name == change.vm && is_owned(state, vm) &&
            change.seen_definition != fmt::format("{:016x}", vm.settings.definition.digest());
+}
+
+/// A node that is only cut from some storages, and may have moved the VM to another before that.
+const AgreedMember* possible_writer(const ClusterState& state, const GuardedVm& vm,
+                                    const std::vector<AgreedDisk>& disks) {
+    for (const AgreedMember& member : state.members) {
+        if (!is_only_cut_off(state, member)) continue;
+        const auto is_new_and_uncut = [&](const AgreedDisk& disk) {
+            return std::ranges::count(vm.settings.disks, disk.storage, &AgreedDisk::storage) == 0 &&
+                   std::ranges::count(member.condemnation->fenced_storages, disk.storage) == 0;
+        };
+        if (std::ranges::any_of(disks, is_new_and_uncut)) return &member;
+    }
+    return nullptr;
 }
 
 ProposedEntry next_entry(std::variant<DefinitionPart, VmGuarded> next) {
@@ -187,6 +202,15 @@ VmAnswer entry_for(const wire::VmGuardChange& change, const ClusterState& state,
                                    change.vm, owner),
                        "give the command on " + owner);
     }
+    const AgreedMember* writer =
+        known == nullptr || found->running ? nullptr : possible_writer(state, *known, found->disks);
+    if (writer != nullptr)
+        return refused(
+            fmt::format("{} may still run {}, and is not cut from the storage of these disks",
+                        writer->name, change.vm),
+            fmt::format("run `inquest fence off {0}`, or switch it off and run `inquest "
+                        "confirm-off {0}`",
+                        writer->name));
     const ClusterLimits limits = limits_at(state.level);
     if (state.level < 3 && found->definition.size() > limits.definition_bytes_of_vm)
         return needs_upgrade(

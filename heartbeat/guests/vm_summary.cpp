@@ -59,6 +59,9 @@ VmSummary owned_standing(const VmOverview& overview, const GuardedVm& vm) {
             "unknown",
             placement::describe(overview.state, {vm.uuid, placement::VmBlocker::owner_not_fenced}),
             ""};
+    if (member != nullptr && member->condemnation && vm.drift.what != VmDrift::What::none)
+        return {"unknown",
+                placement::describe(overview.state, {vm.uuid, placement::VmBlocker::drifted}), ""};
     if (member != nullptr && member->condemnation && member->condemnation->requested_by.empty())
         return {"unknown",
                 fmt::format(

@@ -37,7 +37,8 @@ std::string why_drifted(const ClusterState& state, const GuardedVm& vm) {
     const AgreedMember* where = state.member(vm.drift.member);
     const std::string node = where == nullptr ? "its last node" : where->name;
     const std::string remedy = fmt::format(
-        "; `inquest vm start {} --from-agreed` starts it from the disks that were agreed on last",
+        "; `inquest vm start {} --from-agreed` starts it from the disks that were agreed on last, "
+        "and loses any newer data",
         shell_word(vm.name));
     if (vm.drift.what == VmDrift::What::changing)
         return fmt::format("{} was moving its disks ({}): see which ones are whole{}", node,

@@ -134,7 +134,8 @@ ActionRequest DefinitionTracker::start(const DriverTraits& format, const LocalVm
             .has_seen_last_run = ran_ != Instant(),
             .note_owner = note_owner(vm, desired),
             .ready_peers = std::move(peers),
-            .off_nodes = desired.off};
+            .off_nodes = desired.off,
+            .condemned_nodes = desired.condemned_nodes};
 }
 
 void DefinitionTracker::look_at(const LocalVm& vm, const Step& step) {

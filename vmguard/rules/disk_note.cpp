@@ -100,7 +100,12 @@ tl::expected<ActionRequest, ActionError> follow_note(const DriverTraits& format,
     if (!start.note_owner || !binds(note, *start.note_owner)) return start;
     const Note read = parse_note(note).value_or(Note{.node = "a node"});
     const std::vector<domain::Disk> disks = format.disks_of(read.definition);
-    if (!read.disks.empty() && format.differing_disks(start.definition, read.definition).empty())
+    // Without agreed disks, a person has defined the note's here. No cut has freed those.
+    const bool may_be_written =
+        start.disks.empty() && std::ranges::count(start.condemned_nodes, read.node) >
+                                   std::ranges::count(start.off_nodes, read.node);
+    if (!read.disks.empty() && !may_be_written &&
+        format.differing_disks(start.definition, read.definition).empty())
         return start;
     const bool is_own = read.node == start.note_owner->node;
     const std::vector<AgreedDisk> found = domain::agreed_disks(disks, identify, read.disks);
@@ -116,7 +121,7 @@ tl::expected<ActionRequest, ActionError> follow_note(const DriverTraits& format,
         return tl::unexpected(
             ActionError{ActionError::Kind::outdated,
                         fmt::format("{} changed its disks; {}guard it with the XML in .inquest/ "
-                                    "beside them, or use --from-agreed",
+                                    "beside them, or use --from-agreed, which loses newer data",
                                     read.node, read.disks.empty() ? "" : "wait for it, ")});
     }
     start.definition = format.with_disks(start.definition, read.definition);

@@ -190,6 +190,7 @@ struct ActionRequest {
     std::optional<NoteOwner> note_owner{};   ///< for a start that must follow the VM's note
     std::vector<std::string> ready_peers{};  ///< with `note_owner`: the nodes that could take it
     std::vector<std::string> off_nodes{};    ///< with `note_owner`: as DesiredState::off
+    std::vector<std::string> condemned_nodes{};  ///< with `note_owner`
 };
 
 struct ActionError {

@@ -3,15 +3,17 @@
 from __future__ import annotations
 
 import re
+from pathlib import Path
 from typing import Any
 
 import ceph_fencing
 from check import eventually, expect, needs, stays
-from guests import expect_no_twins, hosts, start_guarded, ticks
+from chores import copy_disk, must, shown
+from guests import await_boot, expect_no_twins, hosts, start_guarded, ticks
 from lab_steps.output import said
 from laboratory import Lab
 from service_lab import on_switch
-from ticker import last_tick
+from ticker import last_tick, shared_folder
 
 ON_CEPH: dict[str, Any] = {"nodes": 3, "paths": 1, "vms": 1, "members": "ledger", "ceph": "apart"}
 
@@ -57,3 +59,31 @@ def test_on_libvirt(lab: Lab) -> None:
 @needs(**ON_CEPH, proxmox=True, bound=600)
 def test_on_proxmox(lab: Lab) -> None:
     switch_then_cut(lab, "echo info status | qm monitor 101")
+
+
+@needs(**ON_CEPH, bound=600)
+def test_a_pivot_beyond_the_cut_is_adopted_only_once_its_node_is_off(lab: Lab) -> None:
+    def notes() -> list[Path]:
+        return [note for note in (shared_folder(lab.name) / ".inquest").glob("*.xml")
+                if len(note.read_text().split("?>")[0].split()) > 3]
+
+    for node in ("n1", "n2", "n3"):
+        lab.must(node, "mkdir", "-p", "/srv/state", "/var/lib/libvirt/inquest")
+        lab.must(node, "ln", "-s", "/srv/state", "/var/lib/libvirt/inquest/shared")
+    ceph_fencing.fence_by(lab, "ceph")
+    start_guarded(lab, "n1", "vm1", "--nodes", "n1,n2")
+    eventually(lambda: "n2" in shown(lab, "n1", "vm1")["fits"], "another node can take it")
+    for peer in ("n2", "n3"):
+        lab.cut("n1", "lan-*", peer=peer)
+    copy_disk(lab, "vm1", "/srv/vm1.moved", "--pivot")
+    eventually(notes, "the note names the new disk")
+    eventually(lambda: "--from-agreed" in shown(lab, "n2", "vm1")["why"], "it waits on n2", 60)
+    must(lab, "n2", "define", f"/srv/.inquest/{notes()[0].name}")
+    refusal = lab.run("n2", "inquest", "vm", "guard", "vm1")
+    expect(refusal.code != 0 and "n1 may still run vm1" in refusal.err, f"refused: {refusal}")
+    stays(lab, 5, lambda: "n2" in hosts(lab, "vm1"), "n2 does not start it")
+    lab.kill("n1")
+    lab.must("n2", "inquest", "confirm-off", "n1", "--confirm", "n1")
+    lab.must("n2", "inquest", "vm", "guard", "vm1")
+    await_boot(lab, "vm1", 2)
+    expect_no_twins(lab)

@@ -289,6 +289,12 @@ TEST_CASE("following: a node that is cut off tells its successor by a note") {
         CHECK(first_disk(next_start(host, "n2", 2, {}, {"n1"}).value().definition) == "/vms/top");
         // The owner in between may run it there, behind a cut of the agreed storage.
         CHECK_FALSE(next_start(host, "n3", 3, {}, {"n1"}));
+        ActionRequest defined_by_hand{.definition = host.seen.live,
+                                      .note_owner = NoteOwner{web, 0, "n2", 2},
+                                      .condemned_nodes = {"n1"}};
+        CHECK_FALSE(follow_note(libvirt_xml(), defined_by_hand, host.note, identity_of));
+        defined_by_hand.off_nodes = {"n1"};
+        CHECK(follow_note(libvirt_xml(), defined_by_hand, host.note, identity_of));
     }
     SUBCASE("a local disk brings the VM back to its node") {
         host.seen.live = host.seen.defined = vm(disk("/local/new"));
