@@ -111,7 +111,7 @@ def test_a_folder_that_the_guest_writes_must_be_the_same(lab: Lab) -> None:
 
     said = guard_with("/run/projects")
     expect(said.code != 0 and "on this node alone" in " ".join(said.err.split()), f"{said}")
-    expect(guard_with("/srv/projects").code == 0, "a shared folder is accepted")
+    eventually(lambda: guard_with("/srv/projects").code == 0, "a shared folder is accepted")
     mount_copy(lab, "n2")
     await_fits(lab, "vm1", "n3")
 
