@@ -1,8 +1,10 @@
 #include "heartbeat/guests/desired_state.hpp"
 
+#include "heartbeat/core/cluster/condemnation_rules.hpp"
 #include "heartbeat/core/cluster/handover_rules.hpp"
 #include "heartbeat/core/cluster/last_node.hpp"
 #include "heartbeat/core/cluster/power_on_rules.hpp"
+#include "heartbeat/core/cluster/removed_machine_rules.hpp"
 #include "heartbeat/core/cluster/saved_memory.hpp"
 #include "heartbeat/core/cluster/service_options.hpp"
 #include "heartbeat/core/cluster/unguard_rules.hpp"
@@ -359,9 +361,18 @@ wire::DesiredState desired_state_of(const ClusterState& state, const ThisBoot& h
         if (member.condemnation) desired.condemned_nodes.push_back(member.name);
         if (may_be_powered_on(member)) continue;
         const Receipt receipt = member.condemnation ? member.condemnation->receipt : Receipt::none;
+        // A storage cut stays the receipt after `inquest confirm-off`, and in a level with `self`.
+        const bool is_cut_and_off =
+            receipt == Receipt::storage_cut &&
+            (!member.condemnation->user.empty() || has_fenced_itself(*member.condemnation));
         if (receipt == Receipt::power_off || receipt == Receipt::operator_confirmed ||
-            receipt == Receipt::self_fence_elapsed)
+            receipt == Receipt::self_fence_elapsed || is_cut_and_off)
             desired.off.push_back(member.name);
+    }
+    for (const RemovedMachine& machine : state.removed_machines) {
+        if (!is_excluded_by_recovery(state, machine) &&
+            desired.condemned_nodes.size() < members_max)
+            desired.condemned_nodes.push_back(machine.name);
     }
     return desired;
 }

@@ -3,10 +3,12 @@
 #include "heartbeat/base/shell_word.hpp"
 #include "heartbeat/core/cluster/condemnation_rules.hpp"
 #include "heartbeat/core/cluster/move_rules.hpp"
+#include "heartbeat/core/cluster/removed_machine_rules.hpp"
 #include "heartbeat/core/cluster/saved_memory.hpp"
 #include "heartbeat/core/cluster/service_options.hpp"
 #include "heartbeat/core/cluster/unguard_rules.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
+#include "heartbeat/core/settings/digest.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
 #include "heartbeat/guests/agreed_claims.hpp"
 #include "heartbeat/placement/start_order.hpp"
@@ -94,18 +96,34 @@ bool is_redefined_since(const wire::VmGuardChange& change, const ClusterState& s
            change.seen_definition != fmt::format("{:016x}", vm.settings.definition.digest());
 }
 
-/// A node that is only cut from some storages, and may have moved the VM to another before that.
-const AgreedMember* possible_writer(const ClusterState& state, const GuardedVm& vm,
-                                    const std::vector<AgreedDisk>& disks) {
-    for (const AgreedMember& member : state.members) {
-        if (!is_only_cut_off(state, member)) continue;
-        const auto is_new_and_uncut = [&](const AgreedDisk& disk) {
+struct PossibleWriter {
+    std::string name;
+    bool is_removed = false;
+};
+
+/// A machine that is only cut from some storages, and may have moved the VM to another before that.
+std::optional<PossibleWriter> possible_writer(const ClusterState& state, const GuardedVm& vm,
+                                              const std::vector<AgreedDisk>& disks) {
+    const auto has_new_storage_beyond = [&](const std::vector<std::uint64_t>& cut) {
+        return std::ranges::any_of(disks, [&](const AgreedDisk& disk) {
             return std::ranges::count(vm.settings.disks, disk.storage, &AgreedDisk::storage) == 0 &&
-                   std::ranges::count(member.condemnation->fenced_storages, disk.storage) == 0;
-        };
-        if (std::ranges::any_of(disks, is_new_and_uncut)) return &member;
+                   std::ranges::count(cut, disk.storage) == 0;
+        });
+    };
+    for (const AgreedMember& member : state.members) {
+        if (is_only_cut_off(state, member) &&
+            has_new_storage_beyond(member.condemnation->fenced_storages))
+            return PossibleWriter{member.name, false};
     }
-    return nullptr;
+    for (const RemovedMachine& machine : state.removed_machines) {
+        std::vector<std::uint64_t> cut;
+        for (const FenceDevice& device : machine.cuts) {
+            for (const std::string& storage : device.covers) cut.push_back(digest_of(storage));
+        }
+        if (!is_excluded_by_recovery(state, machine) && has_new_storage_beyond(cut))
+            return PossibleWriter{machine.name, true};
+    }
+    return std::nullopt;
 }
 
 ProposedEntry next_entry(std::variant<DefinitionPart, VmGuarded> next) {
@@ -202,15 +220,15 @@ VmAnswer entry_for(const wire::VmGuardChange& change, const ClusterState& state,
                                    change.vm, owner),
                        "give the command on " + owner);
     }
-    const AgreedMember* writer =
-        known == nullptr || found->running ? nullptr : possible_writer(state, *known, found->disks);
-    if (writer != nullptr)
+    const auto writer = known == nullptr || found->running
+                            ? std::nullopt
+                            : possible_writer(state, *known, found->disks);
+    if (writer)
         return refused(
             fmt::format("{} may still run {}, and is not cut from the storage of these disks",
                         writer->name, change.vm),
-            fmt::format("run `inquest fence off {0}`, or switch it off and run `inquest "
-                        "confirm-off {0}`",
-                        writer->name));
+            fmt::format("switch it off, and run `inquest confirm-off {}{}`", writer->name,
+                        writer->is_removed ? " --removed" : ""));
     const ClusterLimits limits = limits_at(state.level);
     if (state.level < 3 && found->definition.size() > limits.definition_bytes_of_vm)
         return needs_upgrade(

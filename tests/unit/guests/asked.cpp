@@ -98,6 +98,21 @@ TEST_CASE("asked guests: what cannot be guarded is said before anything is asked
     CHECK_FALSE(entry_for(change_of(1), told.told.state, n1, nullptr).has_value());
 }
 
+TEST_CASE("asked guests: no disks are adopted that a removed machine may still write") {
+    VmsTold told;
+    wire::VmLookupResult found = domain(1, "/srv/a");
+    guard_all(told, change_of(1), found);
+    found = domain(1, "/nas/a");
+    found.disks = {{.disk = 7, .storage = 7}};
+    ClusterState& state = told.told.state;
+    state.removed_machines.push_back({.id = id(9), .name = "n9", .condemnation = 7});
+    const VmAnswer answer = entry_for(change_of(1), state, n1, &found);
+    REQUIRE_FALSE(answer.has_value());
+    CHECK(answer.error().remedy.ends_with("`inquest confirm-off n9 --removed`"));
+    state.removed_machines.clear();
+    CHECK(entry_for(change_of(1), state, n1, &found).has_value());
+}
+
 TEST_CASE("asked guests: its owner may let a running VM go, others a stopped one") {
     VmsTold told;
     told.accept(guarded(1));
