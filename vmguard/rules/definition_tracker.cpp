@@ -48,6 +48,20 @@ std::set<domain::Source> sources_of(const std::vector<domain::Disk>& disks) {
     return sources;
 }
 
+/// A storage cut has freed the VM only from the storages of its agreed disks.
+bool may_be_written_elsewhere(const std::vector<AgreedDisk>& disks, const wire::DesiredVm& vm,
+                              const wire::DesiredState& desired) {
+    const auto may_run = [&](const std::string& node) {
+        return std::ranges::count(desired.condemned_nodes, node) >
+               std::ranges::count(desired.off, node);
+    };
+    const auto is_on_new_storage = [&](const AgreedDisk& disk) {
+        return std::ranges::count(vm.disks, disk.storage, &AgreedDisk::storage) == 0;
+    };
+    return std::ranges::any_of(desired.condemned_nodes, may_run) &&
+           std::ranges::any_of(disks, is_on_new_storage);
+}
+
 }  // namespace
 
 void DefinitionTracker::step(LocalVm& vm, const Step& step) {
@@ -248,6 +262,13 @@ wire::DefinitionProposal DefinitionTracker::proposal(const LocalVm& vm, const St
         next.drift = is_alone ? Drift::unreachable : Drift::changing;
         next.about = look_.moved;
         if (!reached || !step.identities.knows(look_.disks, step.now) || !note_.is_settled())
+            return next;
+        // A person may have defined the disks of a note. Once agreed, they would pass the check of
+        // the start, so that start comes first.
+        const bool awaits_start =
+            note_owner(vm, step.desired) && run_ownership_ != desired.ownership_index;
+        if (awaits_start &&
+            may_be_written_elsewhere(disks_to_agree(vm, step), desired, step.desired))
             return next;
     }
     next.disks = with_extra_disks(disks_to_agree(vm, step), vm, step);

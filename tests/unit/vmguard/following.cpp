@@ -77,6 +77,8 @@ struct Host {
                                    .vms = {duty},
                                    .syncs_definitions = syncs_definitions};
             all.level = level;
+            all.condemned_nodes = condemned;
+            all.off = off;
             all.disk_report.questions = questions_of_peers;
             for (const wire::DiskQuestion& question : guard.status(now()).disk_report.questions) {
                 if (question.source.starts_with("file /srv/") ||
@@ -155,6 +157,8 @@ struct Host {
     Duration lease_ends{};
     NoteResult note_result = NoteResult::written;
     std::string note;
+    std::vector<std::string> condemned;
+    std::vector<std::string> off;
 };
 
 TEST_CASE("following: a VM that nothing changes keeps its definition, and learns its disks") {
@@ -262,6 +266,23 @@ tl::expected<ActionRequest, ActionError> next_start(
                         .ready_peers = ready_peers,
                         .off_nodes = off},
                        host.note, identity_of);
+}
+
+TEST_CASE("following: disks that a cut-off node may write are not agreed before a start") {
+    Host host(5);
+    host.pass(1s);
+    host.end();
+    host.become(Goal::unowned);
+    host.condemned = {"n2"};
+    host.known_to_peers = "nfs:/vms#1";
+    host.duty.ownership_index = ++host.duty.epoch;
+    host.duty.goal = Goal::stop;
+    host.seen.defined = as_guarded(vm(disk("/vms/top")));
+    host.pass(10s);
+    CHECK(first_disk(host.agreed) == "/srv/base");
+    host.off = {"n2"};
+    host.pass(10s);
+    CHECK(first_disk(host.agreed) == "/vms/top");
 }
 
 TEST_CASE("following: a node that is cut off tells its successor by a note") {
