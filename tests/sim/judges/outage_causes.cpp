@@ -1,10 +1,14 @@
 #include "tests/sim/judges/outage_causes.hpp"
 
+#include "heartbeat/core/cluster/condemnation_rules.hpp"
+#include "heartbeat/core/cluster/power_on_rules.hpp"
 #include "heartbeat/core/cluster/service_options.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
 #include "tests/sim/world/guard.hpp"
 #include "tests/sim/world/note_file.hpp"
 #include "tests/sim/world/vms.hpp"
+
+#include <fmt/format.h>
 
 #include <algorithm>
 
@@ -40,6 +44,25 @@ bool has_trusted_watchdog(const AgreedMember& member) {
 }
 
 Images agreed_images(const GuardedVm& vm) { return images_of(vm.settings.definition.text()); }
+
+/// A device, its watchdog or a person has shown that the machine is off, and it stays so.
+bool is_proven_off(const AgreedMember& member) {
+    if (!member.condemnation || may_be_powered_on(member)) return false;
+    const Condemnation& proof = *member.condemnation;
+    return proof.receipt == Receipt::power_off || proof.receipt == Receipt::self_fence_elapsed ||
+           !proof.user.empty() ||
+           (proof.receipt == Receipt::storage_cut && has_fenced_itself(proof));
+}
+
+/// The node that has written the note as the last owner before the present or next one.
+const AgreedMember* last_owner_as_author(const ClusterState& state, const GuardedVm& vm,
+                                         std::string_view head) {
+    const std::uint64_t epoch = is_owned(state, vm) ? vm.epoch - 1 : vm.epoch;
+    for (const AgreedMember& member : state.members) {
+        if (head.starts_with(fmt::format("<?inquest {} {} ", member.name, epoch))) return &member;
+    }
+    return nullptr;
+}
 
 }  // namespace
 
@@ -78,7 +101,8 @@ std::optional<Downtime> OutageCauses::cause(const GuardedVm& vm) const {
 }
 
 /// A node that was cut off was moving the VM's disks, or has moved them to another storage. It
-/// cannot run the VM now, or has not seen the end of that block job either.
+/// cannot run the VM now, or has not seen the end of that block job either. A finished move
+/// to a shared storage excuses nothing once that node is off.
 bool OutageCauses::awaits_author_of_note(const GuardedVm& vm) const {
     const Images agreed = agreed_images(vm);
     const auto note = world_.disk_notes().find(note_file(vm, agreed));
@@ -93,6 +117,16 @@ bool OutageCauses::awaits_author_of_note(const GuardedVm& vm) const {
     }
     // During the job, the first line names only the node and the epoch.
     if (std::ranges::count(head, ' ') == 3) return true;
+    const AgreedMember* author = last_owner_as_author(state_, vm, head);
+    const auto owner = owner_of(world_, state_, vm);
+    const bool are_free = author != nullptr && is_proven_off(*author) &&
+                          std::ranges::count(noted, local_storage, storage_of) == 0;
+    for (std::size_t host = 0; are_free && host < world_.size(); ++host) {
+        if (owner.value_or(host) == host && fits(vm, host) &&
+            disks_at(world_, host, noted) == Disks::answer &&
+            world_.host(host).guard()->hypervisor().can_take(vm.uuid, noted))
+            return false;
+    }
     const auto is_elsewhere = [&](const std::string& image) {
         return std::ranges::count(agreed, storage_of(image), storage_of) == 0;
     };
