@@ -119,7 +119,14 @@ bool OutageCauses::awaits_author_of_note(const GuardedVm& vm) const {
     if (std::ranges::count(head, ' ') == 3) return true;
     const AgreedMember* author = last_owner_as_author(state_, vm, head);
     const auto owner = owner_of(world_, state_, vm);
-    const bool are_free = author != nullptr && is_proven_off(*author) &&
+    // Where the plan accepts the watchdog alone, that proof can follow a storage cut.
+    const auto has_run_out = [&](const AgreedMember& member) {
+        const auto reset = own_reset_time(member);
+        const auto host = world_.place(member.id);
+        return member.condemnation && !may_be_powered_on(member) && reset && host &&
+               world_.now() - guests_.of(vm.uuid).at[*host].had_process > 2 * *reset;
+    };
+    const bool are_free = author != nullptr && (is_proven_off(*author) || has_run_out(*author)) &&
                           std::ranges::count(noted, local_storage, storage_of) == 0;
     for (std::size_t host = 0; are_free && host < world_.size(); ++host) {
         if (owner.value_or(host) == host && fits(vm, host) &&
