@@ -84,6 +84,5 @@ def test_a_pivot_beyond_the_cut_is_adopted_only_once_its_node_is_off(lab: Lab) -
     stays(lab, 5, lambda: "n2" in hosts(lab, "vm1"), "n2 does not start it")
     lab.kill("n1")
     lab.must("n2", "inquest", "confirm-off", "n1", "--confirm", "n1")
-    lab.must("n2", "inquest", "vm", "guard", "vm1")
     await_boot(lab, "vm1", 2)
     expect_no_twins(lab)

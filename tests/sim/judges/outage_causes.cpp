@@ -1,7 +1,6 @@
 #include "tests/sim/judges/outage_causes.hpp"
 
-#include "heartbeat/core/cluster/condemnation_rules.hpp"
-#include "heartbeat/core/cluster/power_on_rules.hpp"
+#include "heartbeat/core/cluster/attempts.hpp"
 #include "heartbeat/core/cluster/service_options.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
 #include "tests/sim/world/guard.hpp"
@@ -45,13 +44,24 @@ bool has_trusted_watchdog(const AgreedMember& member) {
 
 Images agreed_images(const GuardedVm& vm) { return images_of(vm.settings.definition.text()); }
 
-/// A device, its watchdog or a person has shown that the machine is off, and it stays so.
-bool is_proven_off(const AgreedMember& member) {
-    if (!member.condemnation || may_be_powered_on(member)) return false;
-    const Condemnation& proof = *member.condemnation;
+/// It is condemned, and nobody has ordered its power back since.
+bool stays_condemned(const AgreedMember& member) {
+    return member.condemnation &&
+           (!member.power_on || member.power_on->index < member.condemnation->index);
+}
+
+/// A device, its watchdog or a person has shown that the machine is off.
+bool is_proven_off(const Condemnation& proof) {
+    const auto is_reset = [](const FenceTask& task) {
+        return task.method.kind == FenceMethod::Kind::self_fencing &&
+               task.result == FenceStatus::done;
+    };
+    for (const FenceAttempt* attempt : attempts_of(proof)) {
+        if (proof.receipt == Receipt::storage_cut && std::ranges::any_of(attempt->tasks, is_reset))
+            return true;
+    }
     return proof.receipt == Receipt::power_off || proof.receipt == Receipt::self_fence_elapsed ||
-           !proof.user.empty() ||
-           (proof.receipt == Receipt::storage_cut && has_fenced_itself(proof));
+           !proof.user.empty();
 }
 
 /// The node that has written the note as the last owner before the present or next one.
@@ -123,10 +133,11 @@ bool OutageCauses::awaits_author_of_note(const GuardedVm& vm) const {
     const auto has_run_out = [&](const AgreedMember& member) {
         const auto reset = own_reset_time(member);
         const auto host = world_.place(member.id);
-        return member.condemnation && !may_be_powered_on(member) && reset && host &&
+        return reset && host &&
                world_.now() - guests_.of(vm.uuid).at[*host].had_process > 2 * *reset;
     };
-    const bool are_free = author != nullptr && (is_proven_off(*author) || has_run_out(*author)) &&
+    const bool are_free = author != nullptr && stays_condemned(*author) &&
+                          (is_proven_off(*author->condemnation) || has_run_out(*author)) &&
                           std::ranges::count(noted, local_storage, storage_of) == 0;
     for (std::size_t host = 0; are_free && host < world_.size(); ++host) {
         if (owner.value_or(host) == host && fits(vm, host) &&
