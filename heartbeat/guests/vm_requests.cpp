@@ -102,16 +102,19 @@ struct PossibleWriter {
 };
 
 /// A machine that is only cut from some storages, and may have moved the VM to another before that.
-std::optional<PossibleWriter> possible_writer(const ClusterState& state, const GuardedVm& vm,
+/// `vm` is null if it is not guarded; unconfirmed_stop() then asks the members.
+std::optional<PossibleWriter> possible_writer(const ClusterState& state, const GuardedVm* vm,
                                               const std::vector<AgreedDisk>& disks) {
     const auto has_new_storage_beyond = [&](const std::vector<std::uint64_t>& cut) {
         return std::ranges::any_of(disks, [&](const AgreedDisk& disk) {
-            return std::ranges::count(vm.settings.disks, disk.storage, &AgreedDisk::storage) == 0 &&
-                   std::ranges::count(cut, disk.storage) == 0;
+            const bool is_agreed =
+                vm != nullptr &&
+                std::ranges::count(vm->settings.disks, disk.storage, &AgreedDisk::storage) > 0;
+            return !is_agreed && std::ranges::count(cut, disk.storage) == 0;
         });
     };
     for (const AgreedMember& member : state.members) {
-        if (is_only_cut_off(state, member) &&
+        if (vm != nullptr && is_only_cut_off(state, member) &&
             has_new_storage_beyond(member.condemnation->fenced_storages))
             return PossibleWriter{member.name, false};
     }
@@ -220,9 +223,11 @@ VmAnswer entry_for(const wire::VmGuardChange& change, const ClusterState& state,
                                    change.vm, owner),
                        "give the command on " + owner);
     }
-    const auto writer = known == nullptr || found->running
-                            ? std::nullopt
-                            : possible_writer(state, *known, found->disks);
+    const bool may_run_elsewhere =
+        !found->running &&
+        (known != nullptr || domain::back_end_of(found->definition).defines_on_each_node);
+    const auto writer =
+        may_run_elsewhere ? possible_writer(state, known, found->disks) : std::nullopt;
     if (writer)
         return refused(
             fmt::format("{} may still run {}, and is not cut from the storage of these disks",

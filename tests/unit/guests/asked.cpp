@@ -109,6 +109,8 @@ TEST_CASE("asked guests: no disks are adopted that a removed machine may still w
     const VmAnswer answer = entry_for(change_of(1), state, n1, &found);
     REQUIRE_FALSE(answer.has_value());
     CHECK(answer.error().remedy.ends_with("`inquest confirm-off n9 --removed`"));
+    told.accept(VmUnguarded{uuid(1), no_member_id, no_member_id});
+    CHECK_FALSE(entry_for(change_of(1), state, n1, &found).has_value());
     state.removed_machines.clear();
     CHECK(entry_for(change_of(1), state, n1, &found).has_value());
 }
