@@ -72,7 +72,7 @@ FoundDisk DiskFinder::disk(const Source& named) {
     const bool is_path = source.kind == Source::Kind::file || source.kind == Source::Kind::block ||
                          source.kind == Source::Kind::directory;
     if (is_path) return at_path(source.path);
-    const FoundDisk found{domain::text_of(named), domain::text_of(named), Reach::local};
+    FoundDisk found{domain::text_of(named), domain::text_of(named), Reach::local};
     const domain::Identity identity = storage::identify(source);
     if (!identity.is_known()) return found;
     const bool node_chooses_servers =
