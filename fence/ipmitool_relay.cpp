@@ -3,7 +3,7 @@
 #include "fence/ipmi_call.hpp"
 #include "fence/secrets_file.hpp"
 #include "fence/spawn.hpp"
-#include "heartbeat/service/log_line.hpp"
+#include "heartbeat/base/service/log_line.hpp"
 #include "heartbeat/wire/bytes/binary_text.hpp"
 
 #include <fmt/format.h>

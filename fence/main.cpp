@@ -1,9 +1,9 @@
 // inquest-fenced: runs the fence agents that switch lost nodes off, as inquestd orders.
 #include "fence/ipmitool_relay.hpp"
 #include "fence/run.hpp"
-#include "heartbeat/options/options.hpp"
-#include "heartbeat/service/log_line.hpp"
-#include "heartbeat/service/shortage_watch.hpp"
+#include "heartbeat/base/options/options.hpp"
+#include "heartbeat/base/service/log_line.hpp"
+#include "heartbeat/base/service/shortage_watch.hpp"
 
 #include <exception>
 

@@ -1,7 +1,7 @@
 #include "fence/order_socket.hpp"
 
-#include "heartbeat/service/fair_share.hpp"
-#include "heartbeat/service/local_socket.hpp"
+#include "heartbeat/base/service/fair_share.hpp"
+#include "heartbeat/base/service/local_socket.hpp"
 
 #include <fmt/format.h>
 

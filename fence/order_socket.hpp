@@ -5,7 +5,7 @@
 // order is let go with all that it has asked: half a conversation would be worse than a new one.
 #pragma once
 
-#include "heartbeat/service/acceptor.hpp"
+#include "heartbeat/base/service/acceptor.hpp"
 #include "heartbeat/wire/local/fence_line.hpp"
 
 #include <boost/asio/io_context.hpp>

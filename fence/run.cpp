@@ -2,8 +2,8 @@
 
 #include "fence/order_socket.hpp"
 #include "fence/orders.hpp"
-#include "heartbeat/service/instance_lock.hpp"
-#include "heartbeat/service/log_line.hpp"
+#include "heartbeat/base/service/instance_lock.hpp"
+#include "heartbeat/base/service/log_line.hpp"
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/signal_set.hpp>

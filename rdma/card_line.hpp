@@ -4,10 +4,10 @@
 
 #include "heartbeat/base/fixed_vector.hpp"
 #include "heartbeat/base/ids.hpp"
+#include "heartbeat/base/threads/bell.hpp"
+#include "heartbeat/base/threads/handover.hpp"
 #include "heartbeat/base/time.hpp"
 #include "heartbeat/paths/endpoint.hpp"
-#include "heartbeat/threads/bell.hpp"
-#include "heartbeat/threads/handover.hpp"
 #include "heartbeat/wire/beats/pulse.hpp"
 #include "heartbeat/wire/bytes/digest.hpp"
 #include "rdma/parts.hpp"

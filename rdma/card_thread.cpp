@@ -1,7 +1,7 @@
 #include "rdma/card_thread.hpp"
 
-#include "heartbeat/service/clocks.hpp"
-#include "heartbeat/threads/apart.hpp"
+#include "heartbeat/base/service/clocks.hpp"
+#include "heartbeat/base/threads/apart.hpp"
 #include "rdma/card.hpp"
 
 #include <utility>

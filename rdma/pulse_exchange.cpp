@@ -1,6 +1,6 @@
 #include "rdma/pulse_exchange.hpp"
 
-#include "heartbeat/service/clocks.hpp"
+#include "heartbeat/base/service/clocks.hpp"
 
 #include <algorithm>
 #include <cerrno>

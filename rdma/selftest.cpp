@@ -1,7 +1,7 @@
 #include "rdma/selftest.hpp"
 
-#include "heartbeat/service/clocks.hpp"
-#include "heartbeat/threads/apart.hpp"
+#include "heartbeat/base/service/clocks.hpp"
+#include "heartbeat/base/threads/apart.hpp"
 #include "rdma/card_path.hpp"
 
 #include <algorithm>

@@ -1,6 +1,6 @@
 #include "vmguard/daemon_connection.hpp"
 
-#include "heartbeat/service/local_socket.hpp"
+#include "heartbeat/base/service/local_socket.hpp"
 
 #include <boost/asio/post.hpp>
 #include <fmt/format.h>

@@ -1,6 +1,6 @@
 #include "vmguard/definition_files.hpp"
 
-#include "heartbeat/files/own_file.hpp"
+#include "heartbeat/base/files/own_file.hpp"
 #include "vmguard/rules/vm_record.hpp"
 
 namespace inquest::vmguard {

@@ -1,8 +1,8 @@
 #include "vmguard/disk_reads.hpp"
 
+#include "heartbeat/base/service/clocks.hpp"
+#include "heartbeat/base/service/shortage_watch.hpp"
 #include "heartbeat/base/shortage.hpp"
-#include "heartbeat/service/clocks.hpp"
-#include "heartbeat/service/shortage_watch.hpp"
 #include "vmguard/ceph/asking.hpp"
 #include "vmguard/storage/pool_volume.hpp"
 #include "vmguard/storage/storage_name.hpp"

@@ -1,7 +1,7 @@
 #include "vmguard/guard.hpp"
 
-#include "heartbeat/service/clocks.hpp"
-#include "heartbeat/service/program_output.hpp"
+#include "heartbeat/base/service/clocks.hpp"
+#include "heartbeat/base/service/program_output.hpp"
 #include "vmguard/definition_files.hpp"
 #include "vmguard/rules/hook_question.hpp"
 #include "vmguard/rules/overflow.hpp"

@@ -4,7 +4,7 @@
 #pragma once
 
 #include "heartbeat/base/error.hpp"
-#include "heartbeat/service/shortage_watch.hpp"
+#include "heartbeat/base/service/shortage_watch.hpp"
 #include "vmguard/ceph/caps_schedule.hpp"
 #include "vmguard/daemon_connection.hpp"
 #include "vmguard/disk_reads.hpp"

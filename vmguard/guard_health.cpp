@@ -1,6 +1,6 @@
 // Carries out the health checks of guests, and takes the screenshots before their restarts.
-#include "heartbeat/service/clocks.hpp"
-#include "heartbeat/service/shortage_watch.hpp"
+#include "heartbeat/base/service/clocks.hpp"
+#include "heartbeat/base/service/shortage_watch.hpp"
 #include "vmguard/guard.hpp"
 #include "vmguard/health_probe.hpp"
 #include "vmguard/rules/guest_state.hpp"

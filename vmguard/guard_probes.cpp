@@ -1,7 +1,7 @@
 // The guard's external checks: signs of life before a start, the state of RBD images, and the
 // connections to other hypervisors.
-#include "heartbeat/service/clocks.hpp"
-#include "heartbeat/service/shortage_watch.hpp"
+#include "heartbeat/base/service/clocks.hpp"
+#include "heartbeat/base/service/shortage_watch.hpp"
 #include "heartbeat/wire/bus/released_sentences.hpp"
 #include "vmguard/ceph/asking.hpp"
 #include "vmguard/ceph/rules/image_faults.hpp"

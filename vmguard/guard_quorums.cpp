@@ -1,6 +1,6 @@
 // Counts the votes of corosync and Ceph, so that no fence for lost storage takes a node that they
 // need, and a host knows which storage ends with it.
-#include "heartbeat/service/clocks.hpp"
+#include "heartbeat/base/service/clocks.hpp"
 #include "vmguard/ceph/asking.hpp"
 #include "vmguard/guard.hpp"
 #include "vmguard/proxmox/corosync_quorum.hpp"

@@ -1,7 +1,7 @@
 // The guard's work that may wait for storage: identities of disks, its records, firmware state, and
 // the answers to `inquest vm guard`.
-#include "heartbeat/service/clocks.hpp"
-#include "heartbeat/service/shortage_watch.hpp"
+#include "heartbeat/base/service/clocks.hpp"
+#include "heartbeat/base/service/shortage_watch.hpp"
 #include "vmguard/definition_files.hpp"
 #include "vmguard/guard.hpp"
 #include "vmguard/storage/identify.hpp"

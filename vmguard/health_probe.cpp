@@ -1,7 +1,7 @@
 #include "vmguard/health_probe.hpp"
 
 #include "heartbeat/base/descriptor.hpp"
-#include "heartbeat/service/clocks.hpp"
+#include "heartbeat/base/service/clocks.hpp"
 
 #include <fmt/format.h>
 

@@ -1,8 +1,8 @@
 #include "vmguard/hook_socket.hpp"
 
-#include "heartbeat/service/fair_share.hpp"
-#include "heartbeat/service/local_socket.hpp"
-#include "heartbeat/service/shortage_watch.hpp"
+#include "heartbeat/base/service/fair_share.hpp"
+#include "heartbeat/base/service/local_socket.hpp"
+#include "heartbeat/base/service/shortage_watch.hpp"
 #include "vmguard/rules/hook_question.hpp"
 
 #include <utility>

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "heartbeat/base/error.hpp"
-#include "heartbeat/service/acceptor.hpp"
+#include "heartbeat/base/service/acceptor.hpp"
 #include "vmguard/hook_request.hpp"
 #include "vmguard/rules/reconciler.hpp"
 

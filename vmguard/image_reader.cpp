@@ -1,7 +1,7 @@
 #include "vmguard/image_reader.hpp"
 
 #include "heartbeat/base/descriptor.hpp"
-#include "heartbeat/service/program_output.hpp"
+#include "heartbeat/base/service/program_output.hpp"
 #include "vmguard/ceph/asking.hpp"
 
 #include <boost/asio/steady_timer.hpp>

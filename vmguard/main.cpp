@@ -1,8 +1,8 @@
 // inquest-guardd: runs the guarded VMs of this node as inquestd says, and no other node's.
-#include "heartbeat/options/options.hpp"
-#include "heartbeat/service/instance_lock.hpp"
-#include "heartbeat/service/log_line.hpp"
-#include "heartbeat/service/shortage_watch.hpp"
+#include "heartbeat/base/options/options.hpp"
+#include "heartbeat/base/service/instance_lock.hpp"
+#include "heartbeat/base/service/log_line.hpp"
+#include "heartbeat/base/service/shortage_watch.hpp"
 #include "vmguard/libvirt/undefining.hpp"
 #include "vmguard/run.hpp"
 

@@ -1,8 +1,8 @@
 #include "vmguard/rbd_clients.hpp"
 
-#include "heartbeat/files/own_file.hpp"
-#include "heartbeat/service/clocks.hpp"
-#include "heartbeat/service/shortage_watch.hpp"
+#include "heartbeat/base/files/own_file.hpp"
+#include "heartbeat/base/service/clocks.hpp"
+#include "heartbeat/base/service/shortage_watch.hpp"
 #include "vmguard/ceph/rules/image_faults.hpp"
 #include "vmguard/journal_name.hpp"
 #include "vmguard/writes/open_disks.hpp"

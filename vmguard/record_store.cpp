@@ -1,8 +1,8 @@
 #include "vmguard/record_store.hpp"
 
-#include "heartbeat/files/own_file.hpp"
-#include "heartbeat/files/try_lock.hpp"
-#include "heartbeat/service/failure.hpp"
+#include "heartbeat/base/files/own_file.hpp"
+#include "heartbeat/base/files/try_lock.hpp"
+#include "heartbeat/base/service/failure.hpp"
 #include "heartbeat/wire/local/guard_line.hpp"
 
 #include <fstream>

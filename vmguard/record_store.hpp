@@ -5,7 +5,7 @@
 #pragma once
 
 #include "heartbeat/base/error.hpp"
-#include "heartbeat/service/instance_lock.hpp"
+#include "heartbeat/base/service/instance_lock.hpp"
 #include "vmguard/domain/claims.hpp"
 #include "vmguard/rules/vm_record.hpp"
 

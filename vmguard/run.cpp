@@ -1,7 +1,7 @@
 #include "vmguard/run.hpp"
 
-#include "heartbeat/files/own_file.hpp"
-#include "heartbeat/service/log_line.hpp"
+#include "heartbeat/base/files/own_file.hpp"
+#include "heartbeat/base/service/log_line.hpp"
 #include "vmguard/guard.hpp"
 #include "vmguard/libvirt/hypervisor.hpp"
 #include "vmguard/libvirt/xml/format.hpp"

@@ -1,6 +1,6 @@
 #include "vmguard/system_state.hpp"
 
-#include "heartbeat/service/program_output.hpp"
+#include "heartbeat/base/service/program_output.hpp"
 
 #include <systemd/sd-bus.h>
 #include <systemd/sd-daemon.h>

@@ -1,6 +1,6 @@
 #include "vmguard/volume_groups.hpp"
 
-#include "heartbeat/service/program_output.hpp"
+#include "heartbeat/base/service/program_output.hpp"
 
 #include <filesystem>
 #include <sstream>

@@ -1,7 +1,7 @@
 #include "vmguard/write_watch.hpp"
 
-#include "heartbeat/files/own_file.hpp"
-#include "heartbeat/service/shortage_watch.hpp"
+#include "heartbeat/base/files/own_file.hpp"
+#include "heartbeat/base/service/shortage_watch.hpp"
 #include "vmguard/journal_name.hpp"
 #include "vmguard/rules/vm_record.hpp"
 #include "vmguard/writes/cached_paths.hpp"

@@ -1,6 +1,6 @@
 #include "dashboards/webd/conversation.hpp"
 
-#include "heartbeat/service/local_socket.hpp"
+#include "heartbeat/base/service/local_socket.hpp"
 #include "heartbeat/wire/local/reply_pieces.hpp"
 
 #include <boost/asio/posix/stream_descriptor.hpp>

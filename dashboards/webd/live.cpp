@@ -1,6 +1,6 @@
 #include "dashboards/webd/live.hpp"
 
-#include "heartbeat/service/fair_share.hpp"
+#include "heartbeat/base/service/fair_share.hpp"
 
 #include <algorithm>
 #include <chrono>

@@ -1,8 +1,8 @@
 // inquest-webd: the status page and the metrics of this node, to be looked at and nothing else.
 #include "dashboards/webd/run.hpp"
-#include "heartbeat/options/options.hpp"
-#include "heartbeat/service/log_line.hpp"
-#include "heartbeat/service/shortage_watch.hpp"
+#include "heartbeat/base/options/options.hpp"
+#include "heartbeat/base/service/log_line.hpp"
+#include "heartbeat/base/service/shortage_watch.hpp"
 
 #include <exception>
 

@@ -1,10 +1,10 @@
 #include "dashboards/webd/metrics.hpp"
 
 #include "dashboards/webd/picture.hpp"
+#include "heartbeat/base/wall/wall.hpp"
 #include "heartbeat/core/detector/path_state.hpp"
 #include "heartbeat/core/detector/verdict.hpp"
 #include "heartbeat/health/code.hpp"
-#include "heartbeat/reboot_reason/wall.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -117,11 +117,11 @@ Labels labels_of(const api::Item& item) {
 void findings(Page& page, const api::Health& list, bool is_armed) {
     if (MetricFamily all = finding_metric(list); !all.metric.empty())
         page.families.push_back(std::move(all));
-    const auto now = reboot_reason::parse_wall(list.time);
+    const auto now = parse_wall(list.time);
     Family due = page.gauge("finding_due", "Whether the item has lasted long enough for a message");
     for (const api::Item& item : list.findings) {
         const health::Row& row = health::row_of(item);
-        const auto since = reboot_reason::parse_wall(item.since);
+        const auto since = parse_wall(item.since);
         const bool is_told = is_armed || row.told != health::Told::if_armed;
         due.add(is_told && now && since && *now - *since >= row.delay, labels_of(item));
     }
@@ -294,7 +294,7 @@ void path_states(Page& page, const std::vector<PeerPath>& all) {
 
 void path_quality(Page& page, const std::vector<PeerPath>& all, const api::Status& status) {
     {
-        const auto now = reboot_reason::parse_wall(status.time);
+        const auto now = parse_wall(status.time);
         Family heard = page.gauge("path_last_heard_timestamp_seconds",
                                   "When the last beat of the peer came on the path");
         for (const PeerPath& one : all) {

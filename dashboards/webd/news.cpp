@@ -11,9 +11,7 @@ using namespace std::chrono_literals;
 
 constexpr auto pause = 1s;
 
-reboot_reason::Wall now() {
-    return std::chrono::time_point_cast<Duration>(std::chrono::system_clock::now());
-}
+Wall now() { return std::chrono::time_point_cast<Duration>(std::chrono::system_clock::now()); }
 
 }  // namespace
 

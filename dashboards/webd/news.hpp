@@ -28,8 +28,8 @@ class News {
     std::filesystem::path run_;
     Tell tell_;
     boost::asio::steady_timer again_;
-    reboot_reason::Wall last_;   ///< of what was told
-    reboot_reason::Wall known_;  ///< up to here it was told before this conversation
+    Wall last_;   ///< of what was told
+    Wall known_;  ///< up to here it was told before this conversation
 };
 
 }  // namespace inquest::web

@@ -1,8 +1,8 @@
 #include "dashboards/webd/node_certificate.hpp"
 
+#include "heartbeat/base/files/reading.hpp"
+#include "heartbeat/base/service/log_line.hpp"
 #include "heartbeat/config/proxmox_page.hpp"
-#include "heartbeat/files/reading.hpp"
-#include "heartbeat/service/log_line.hpp"
 
 #include <boost/asio/ssl/context.hpp>
 

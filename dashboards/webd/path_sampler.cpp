@@ -1,7 +1,7 @@
 #include "dashboards/webd/path_sampler.hpp"
 
 #include "dashboards/webd/conversation.hpp"
-#include "heartbeat/service/clocks.hpp"
+#include "heartbeat/base/service/clocks.hpp"
 
 #include <utility>
 

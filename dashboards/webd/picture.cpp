@@ -1,7 +1,7 @@
 #include "dashboards/webd/picture.hpp"
 
+#include "heartbeat/base/wall/wall.hpp"
 #include "heartbeat/health/assess.hpp"
-#include "heartbeat/reboot_reason/wall.hpp"
 
 #include <array>
 #include <utility>
@@ -25,8 +25,7 @@ constexpr std::array parts{
     Part{wire::Verb::paths, &ReplyTexts::paths}, Part{wire::Verb::status, &ReplyTexts::status}};
 
 std::string present_time() {
-    return reboot_reason::wall_phrase(
-        std::chrono::time_point_cast<Duration>(std::chrono::system_clock::now()));
+    return wall_phrase(std::chrono::time_point_cast<Duration>(std::chrono::system_clock::now()));
 }
 
 }  // namespace

@@ -5,12 +5,12 @@
 #include "dashboards/webd/path_sampler.hpp"
 #include "dashboards/webd/server.hpp"
 #include "dashboards/webd/site.hpp"
+#include "heartbeat/base/service/failure.hpp"
+#include "heartbeat/base/service/instance_lock.hpp"
+#include "heartbeat/base/service/log_line.hpp"
 #include "heartbeat/config/files.hpp"
 #include "heartbeat/config/http_names.hpp"
 #include "heartbeat/config/proxmox_page.hpp"
-#include "heartbeat/service/failure.hpp"
-#include "heartbeat/service/instance_lock.hpp"
-#include "heartbeat/service/log_line.hpp"
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/signal_set.hpp>

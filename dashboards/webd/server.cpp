@@ -2,9 +2,9 @@
 
 #include "dashboards/webd/login_page.hpp"
 #include "dashboards/webd/visitor.hpp"
-#include "heartbeat/service/failure.hpp"
-#include "heartbeat/service/fair_share.hpp"
-#include "heartbeat/service/log_line.hpp"
+#include "heartbeat/base/service/failure.hpp"
+#include "heartbeat/base/service/fair_share.hpp"
+#include "heartbeat/base/service/log_line.hpp"
 
 #include <boost/asio/ip/address.hpp>
 #include <boost/asio/steady_timer.hpp>

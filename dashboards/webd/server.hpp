@@ -6,8 +6,8 @@
 #include "dashboards/webd/node_certificate.hpp"
 #include "dashboards/webd/proxmox_login.hpp"
 #include "dashboards/webd/site.hpp"
+#include "heartbeat/base/service/accept_backoff.hpp"
 #include "heartbeat/config/http_endpoint.hpp"
-#include "heartbeat/service/accept_backoff.hpp"
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>

@@ -51,7 +51,7 @@ void Tallies::happened(const incidents::Event& event) {
         std::chrono::duration<double>(*down->end - down->begin).count());
 }
 
-void Tallies::expect_vm(const std::string& name, reboot_reason::Wall now) {
+void Tallies::expect_vm(const std::string& name, Wall now) {
     vms_[name] = now;
     for (const char* planned : {"no", "yes"}) {
         for (auto* family : {&outages_, &downtime_})
@@ -59,7 +59,7 @@ void Tallies::expect_vm(const std::string& name, reboot_reason::Wall now) {
     }
 }
 
-void Tallies::forget_old_vms(reboot_reason::Wall now) {
+void Tallies::forget_old_vms(Wall now) {
     std::erase_if(vms_, [&](const auto& vm) {
         if (now - vm.second < vm_counters_kept) return false;
         for (const char* planned : {"no", "yes"}) {

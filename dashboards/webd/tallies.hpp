@@ -20,9 +20,9 @@ class Tallies {
 
     void happened(const incidents::Event& event);
     /// Starts the VM's counters at zero, so that increase() sees its first outage.
-    void expect_vm(const std::string& name, reboot_reason::Wall now);
+    void expect_vm(const std::string& name, Wall now);
     /// Drops the counters of each VM that no scrape and no outage has named for a week.
-    void forget_old_vms(reboot_reason::Wall now);
+    void forget_old_vms(Wall now);
     std::vector<prometheus::MetricFamily> metrics() const { return registry_.Collect(); }
 
  private:
@@ -34,8 +34,8 @@ class Tallies {
     prometheus::Family<prometheus::Counter>& outages_;
     prometheus::Family<prometheus::Counter>& downtime_;
     prometheus::Family<prometheus::Histogram>& fencings_;
-    std::map<std::string, reboot_reason::Wall> begun_;  ///< by node that is being switched off
-    std::map<std::string, reboot_reason::Wall> vms_;    ///< when each was named last
+    std::map<std::string, Wall> begun_;  ///< by node that is being switched off
+    std::map<std::string, Wall> vms_;    ///< when each was named last
 };
 
 }  // namespace inquest::web

@@ -1,1 +1,6 @@
-inquest_module(inquest_base)
+inquest_module(inquest_base FLAT)
+add_subdirectory(files)
+add_subdirectory(options)
+add_subdirectory(service)
+add_subdirectory(threads)
+add_subdirectory(wall)

@@ -5,9 +5,9 @@
 // counters, and a descriptor to wake us.
 #pragma once
 
+#include "heartbeat/base/threads/bell.hpp"
 #include "heartbeat/bus/knet_api.hpp"
 #include "heartbeat/bus/message.hpp"
-#include "heartbeat/threads/bell.hpp"
 
 #include <array>
 #include <atomic>

@@ -3,10 +3,10 @@
 #pragma once
 
 #include "heartbeat/base/result.hpp"
+#include "heartbeat/base/threads/bell.hpp"
+#include "heartbeat/base/threads/handover.hpp"
 #include "heartbeat/bus/knet_keys.hpp"
 #include "heartbeat/bus/knet_links.hpp"
-#include "heartbeat/threads/bell.hpp"
-#include "heartbeat/threads/handover.hpp"
 
 #include <atomic>
 #include <chrono>

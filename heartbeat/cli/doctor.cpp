@@ -1,6 +1,8 @@
 #include "heartbeat/cli/doctor.hpp"
 
 #include "heartbeat/api/doctor.hpp"
+#include "heartbeat/base/service/program_output.hpp"
+#include "heartbeat/base/wall/wall.hpp"
 #include "heartbeat/cli/client/asking.hpp"
 #include "heartbeat/cli/client/event_reading.hpp"
 #include "heartbeat/cli/client/permissions.hpp"
@@ -25,8 +27,6 @@
 #include "heartbeat/config/files.hpp"
 #include "heartbeat/health/host/asking.hpp"
 #include "heartbeat/health/host/machine.hpp"
-#include "heartbeat/reboot_reason/wall.hpp"
-#include "heartbeat/service/program_output.hpp"
 #include "heartbeat/watchdog/trust.hpp"
 
 #include <algorithm>
@@ -204,9 +204,7 @@ wire::Exit run_doctor(const Command& command) {
     const std::string node = of_files.node.empty() ? "this node" : of_files.node;
     const api::Health list =
         survey ? survey->list
-               : health::assess_silence(node, reboot_reason::wall_phrase(wall_now()),
-                                        survey.error().error)
-                     .list;
+               : health::assess_silence(node, wall_phrase(wall_now()), survey.error().error).list;
     point_to_causes(checks, list);
     doctor.checks = std::move(checks);
     if (command.json)

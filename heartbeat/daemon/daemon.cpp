@@ -1,11 +1,11 @@
 #include "heartbeat/daemon/daemon.hpp"
 
+#include "heartbeat/base/service/clocks.hpp"
 #include "heartbeat/config/following.hpp"
 #include "heartbeat/config/netconsole_reader.hpp"
 #include "heartbeat/daemon/events/run_file.hpp"
 #include "heartbeat/daemon/host/wall_time.hpp"
 #include "heartbeat/daemon/network/leg_transition.hpp"
-#include "heartbeat/service/clocks.hpp"
 
 #include <boost/asio/post.hpp>
 #include <fmt/format.h>
@@ -140,7 +140,7 @@ Membership::Callbacks Daemon::membership_callbacks() {
 
 void Daemon::open_event_log(const Parts& parts) {
     const Clocks clocks = read_clocks();
-    const reboot_reason::Wall wall = wall_of(clocks.now, clocks);
+    const Wall wall = wall_of(clocks.now, clocks);
     event_log_ = std::make_unique<EventLogThread>(
         parts.state, parts.run,
         reboot_reason::RunRecord{.incarnation = parts.identity.incarnation,

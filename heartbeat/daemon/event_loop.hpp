@@ -8,6 +8,7 @@
 // No step may block.
 #pragma once
 
+#include "heartbeat/base/service/clocks.hpp"
 #include "heartbeat/config/host_config.hpp"
 #include "heartbeat/daemon/control/control.hpp"
 #include "heartbeat/daemon/host/journal.hpp"
@@ -23,7 +24,6 @@
 #include "heartbeat/daemon/node/keeper_client.hpp"
 #include "heartbeat/daemon/node/lease_enforcer.hpp"
 #include "heartbeat/daemon/node/systemd_status.hpp"
-#include "heartbeat/service/clocks.hpp"
 
 #include <boost/asio/io_context.hpp>
 

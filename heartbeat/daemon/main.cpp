@@ -1,9 +1,9 @@
 // inquestd: the daemon that beats, listens and judges on each node.
+#include "heartbeat/base/options/options.hpp"
+#include "heartbeat/base/service/log_line.hpp"
+#include "heartbeat/base/service/shortage_watch.hpp"
 #include "heartbeat/daemon/run.hpp"
 #include "heartbeat/daemon/supervisor/supervisor.hpp"
-#include "heartbeat/options/options.hpp"
-#include "heartbeat/service/log_line.hpp"
-#include "heartbeat/service/shortage_watch.hpp"
 
 #include <exception>
 #include <utility>

@@ -1,5 +1,8 @@
 #include "heartbeat/daemon/run.hpp"
 
+#include "heartbeat/base/service/failure.hpp"
+#include "heartbeat/base/service/instance_lock.hpp"
+#include "heartbeat/base/service/log_line.hpp"
 #include "heartbeat/daemon/daemon.hpp"
 #include "heartbeat/daemon/host/boot_file.hpp"
 #include "heartbeat/daemon/host/host_files.hpp"
@@ -9,9 +12,6 @@
 #include "heartbeat/machine/folder.hpp"
 #include "heartbeat/machine/reading.hpp"
 #include "heartbeat/reboot_reason/boot_id.hpp"
-#include "heartbeat/service/failure.hpp"
-#include "heartbeat/service/instance_lock.hpp"
-#include "heartbeat/service/log_line.hpp"
 #include "heartbeat/wire/bytes/digest.hpp"
 
 #include <fmt/format.h>

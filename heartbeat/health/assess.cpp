@@ -1,10 +1,10 @@
 #include "heartbeat/health/assess.hpp"
 
+#include "heartbeat/base/wall/wall.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
 #include "heartbeat/health/causes.hpp"
 #include "heartbeat/health/network_parts.hpp"
 #include "heartbeat/health/rules.hpp"
-#include "heartbeat/reboot_reason/wall.hpp"
 
 #include <fmt/format.h>
 
@@ -15,10 +15,6 @@
 
 namespace inquest::health {
 namespace {
-
-using reboot_reason::parse_wall;
-using reboot_reason::Wall;
-using reboot_reason::wall_phrase;
 
 /// An election, or the first lease after a start, is over before the other nodes hear of it.
 constexpr Duration standing_settles = 30s;

@@ -1,8 +1,8 @@
 // Decides which findings are effects of others, by the columns of the catalogue.
 #pragma once
 
+#include "heartbeat/base/wall/wall.hpp"
 #include "heartbeat/health/row.hpp"
-#include "heartbeat/reboot_reason/wall.hpp"
 
 #include <cstddef>
 #include <map>
@@ -23,7 +23,7 @@ struct NetworkPart {
 struct Dated {
     Finding finding;
     const Row* row = nullptr;
-    reboot_reason::Wall since{};
+    Wall since{};
     bool is_seen_here = false;
     NetworkPart place{};
 };

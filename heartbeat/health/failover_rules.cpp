@@ -1,6 +1,6 @@
 // What becomes of the VMs of a lost node, and whether a person has to act.
+#include "heartbeat/base/wall/wall.hpp"
 #include "heartbeat/health/rules.hpp"
-#include "heartbeat/reboot_reason/wall.hpp"
 
 #include <fmt/format.h>
 
@@ -21,8 +21,8 @@ std::optional<Duration> time_lost(const api::Status& status, const api::Peer& pe
         if (path.age) silence = std::min(*path.age, silence.value_or(*path.age));
     }
     if (!peer.condemned || (silence && !is_up(peer))) return silence;
-    const auto now = reboot_reason::parse_wall(status.time);
-    const auto condemned = reboot_reason::parse_wall(peer.condemned->time);
+    const auto now = parse_wall(status.time);
+    const auto condemned = parse_wall(peer.condemned->time);
     if (!now || !condemned) return std::nullopt;
     return *now - *condemned + peer.condemned->silence.value_or(Duration::zero());
 }

@@ -158,7 +158,7 @@ void name_network_parts(const Replies& replies, std::vector<Dated>& all) {
     }
 }
 
-void drop_gaps_of_lossy_paths(std::vector<Dated>& all, reboot_reason::Wall now) {
+void drop_gaps_of_lossy_paths(std::vector<Dated>& all, Wall now) {
     constexpr std::chrono::seconds gap_max{5};
     std::set<std::string> unreliable;
     for (const Dated& one : all) {

@@ -17,6 +17,6 @@ std::vector<api::PathEnd> path_ends(const api::Paths& paths);
 void name_network_parts(const Replies& replies, std::vector<Dated>& all);
 
 /// A lossy path falls silent for moments. Those are no second fault.
-void drop_gaps_of_lossy_paths(std::vector<Dated>& all, reboot_reason::Wall now);
+void drop_gaps_of_lossy_paths(std::vector<Dated>& all, Wall now);
 
 }  // namespace inquest::health

@@ -1,9 +1,9 @@
 // Would the VMs start elsewhere, once their node is fenced?
 #include "heartbeat/base/shell_word.hpp"
+#include "heartbeat/base/wall/wall.hpp"
 #include "heartbeat/core/settings/duration_text.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
 #include "heartbeat/health/rules.hpp"
-#include "heartbeat/reboot_reason/wall.hpp"
 
 #include <fmt/format.h>
 
@@ -72,7 +72,6 @@ void check_standby_storage(const api::Room& room, Raised& raise) {
 
 /// A VM that runs elsewhere shows that the fault lies with the node.
 void check_standby_starts(const Replies& replies, const std::string& node, Raised& raise) {
-    using reboot_reason::parse_wall;
     int count = 0;
     std::string name, why;
     for (const api::Vm& vm : replies.vms.vms) {

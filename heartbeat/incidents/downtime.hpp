@@ -16,12 +16,12 @@ struct Downtime {
     std::string vm;
     std::string node;   ///< where it failed; may be empty
     std::string cause;  ///< a word of guests::DowntimeMeter
-    reboot_reason::Wall begin{};
-    std::optional<reboot_reason::Wall> end;
+    Wall begin{};
+    std::optional<Wall> end;
     bool is_exact = true;  ///< false: it may have ended earlier
     std::string new_node;  ///< where it runs again; empty: nowhere, or not known
 
-    Duration length(reboot_reason::Wall now) const { return end.value_or(now) - begin; }
+    Duration length(Wall now) const { return end.value_or(now) - begin; }
 };
 
 /// What one event says. Nothing if it is of another kind.

@@ -20,7 +20,7 @@ std::optional<Event> parse_event(std::string_view text) {
         return found != json.end() && found->is_string() ? found->get<std::string>()
                                                          : std::string();
     };
-    const auto time = reboot_reason::parse_wall(field("time"));
+    const auto time = parse_wall(field("time"));
     if (!time) return std::nullopt;
     return with_old_facts({.time = *time,
                            .observer = field("observer"),

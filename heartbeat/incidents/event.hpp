@@ -1,8 +1,8 @@
 // One event as inquestd tells it, to whoever wants to make sense of many.
 #pragma once
 
+#include "heartbeat/base/wall/wall.hpp"
 #include "heartbeat/core/settings/event_facts.hpp"
-#include "heartbeat/reboot_reason/wall.hpp"
 
 #include <optional>
 #include <string>
@@ -11,7 +11,7 @@
 namespace inquest::incidents {
 
 struct Event {
-    reboot_reason::Wall time{};
+    Wall time{};
     std::string observer;  ///< whose event it is
     std::string peer;      ///< whom it is about
     std::string kind;      ///< a word of Transition::Kind

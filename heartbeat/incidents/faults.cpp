@@ -54,7 +54,7 @@ class FaultReader {
  private:
     struct Outage {
         std::string label;
-        reboot_reason::Wall begin;
+        Wall begin;
     };
 
     NodeFault* open_fault(const std::string& node) {
@@ -62,7 +62,7 @@ class FaultReader {
         return found == open_.end() ? nullptr : &faults_[found->second];
     }
 
-    void close(const std::string& node, const std::string& verdict, reboot_reason::Wall time) {
+    void close(const std::string& node, const std::string& verdict, Wall time) {
         NodeFault* const fault = open_fault(node);
         if (fault == nullptr) return;
         for (const auto& [path, outage] : outages_[node]) note_outage(*fault, outage, time);
@@ -77,14 +77,13 @@ class FaultReader {
     }
 
     /// A path that is removed or switched off never becomes fresh, so its outage ends here.
-    void close_and_forget(const std::string& node, const std::string& verdict,
-                          reboot_reason::Wall time) {
+    void close_and_forget(const std::string& node, const std::string& verdict, Wall time) {
         close(node, verdict, time);
         outages_.erase(node);
     }
 
     /// A node that dies loses its other paths a moment before the verdict. Those do not count.
-    static void note_outage(NodeFault& fault, const Outage& outage, reboot_reason::Wall end) {
+    static void note_outage(NodeFault& fault, const Outage& outage, Wall end) {
         if (end - std::max(outage.begin, fault.begin) >= blip_max / 2)
             fault.dead_paths.insert(outage.label);
     }

@@ -28,8 +28,8 @@ struct NodeFault {
     std::string verdict;  ///< the worst
     std::string latest;   ///< the newest verdict, also the one that ended it; or "removed"
     std::string reason;
-    reboot_reason::Wall begin{};
-    std::optional<reboot_reason::Wall> end;
+    Wall begin{};
+    std::optional<Wall> end;
     std::set<std::string> dead_paths;  ///< each with its failure domain: "lan-a (sw-a)"
     bool is_fenced = false;
     std::set<std::string> fenced_by;

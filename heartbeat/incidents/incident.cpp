@@ -74,7 +74,7 @@ bool is_relapse(const Incident& earlier, const Incident& later) {
 /// The id of the episode `first`, and of all that follow with gaps of less than a minute.
 std::set<std::string> chained_ids(const std::vector<Event>& events, const std::string& first) {
     std::set<std::string> ids;
-    reboot_reason::Wall end{};
+    Wall end{};
     for (const Incident& episode : episodes_of(faults_of(events))) {
         if (ids.empty() && id_of(episode) != first) continue;
         if (!ids.empty() && episode.begin - end >= same_within) break;
@@ -89,10 +89,10 @@ struct Candidate {
     Incident* incident;
     std::span<const NodeFault> faults;  ///< without the first ones, if those have ended
 };
-using Candidates = std::multimap<reboot_reason::Wall, Candidate>;  ///< by their beginnings
+using Candidates = std::multimap<Wall, Candidate>;  ///< by their beginnings
 
 /// A downtime begins with the last heartbeat, so before its node's fault.
-reboot_reason::Wall latest_cause(const Downtime& downtime) {
+Wall latest_cause(const Downtime& downtime) {
     return downtime.end.value_or(downtime.begin + same_within);
 }
 
@@ -164,7 +164,7 @@ std::vector<Incident> with_downtimes(std::vector<Incident> of_nodes,
 
 void count_events(const std::vector<Event>& events, std::vector<Incident>& incidents) {
     // The latest time so far ascends, also where the clock was set back.
-    std::vector<reboot_reason::Wall> latest;
+    std::vector<Wall> latest;
     latest.reserve(events.size());
     for (const Event& event : events)
         latest.push_back(latest.empty() ? event.time : std::max(latest.back(), event.time));
@@ -217,7 +217,7 @@ std::optional<Incident> find_incident(const std::vector<Event>& events, const st
 
 std::string id_of(const Incident& incident) {
     std::string id;
-    for (const char c : reboot_reason::wall_phrase(incident.begin)) {
+    for (const char c : wall_phrase(incident.begin)) {
         if (c >= '0' && c <= '9') id += c;
         if (c == 'T') id += '-';
     }
@@ -225,21 +225,20 @@ std::string id_of(const Incident& incident) {
 }
 
 std::string to_json(const Incident& incident) {
-    nlohmann::ordered_json json{
-        {"id", id_of(incident)},    {"begin", reboot_reason::wall_text(incident.begin)},
-        {"end", nullptr},           {"nodes", incident.nodes},
-        {"worst", incident.worst},  {"headline", headline(incident)},
-        {"events", incident.events}};
+    nlohmann::ordered_json json{{"id", id_of(incident)},    {"begin", wall_text(incident.begin)},
+                                {"end", nullptr},           {"nodes", incident.nodes},
+                                {"worst", incident.worst},  {"headline", headline(incident)},
+                                {"events", incident.events}};
     for (const NodeFault& fault : incident.faults) {
         for (const auto& [vm, owner] : fault.new_owners)
             json["reassigned"].push_back({{"vm", vm}, {"from", fault.node}, {"to", owner}});
     }
-    if (incident.end) json["end"] = reboot_reason::wall_text(*incident.end);
+    if (incident.end) json["end"] = wall_text(*incident.end);
     json["downtime"] = nlohmann::ordered_json::array();
     for (const Downtime& one : incident.downtimes) {
         json["downtime"].push_back({{"vm", one.vm},
                                     {"cause", one.cause},
-                                    {"begin", reboot_reason::wall_text(one.begin)},
+                                    {"begin", wall_text(one.begin)},
                                     {"down_ms", nullptr},
                                     {"exact", one.is_exact}});
         if (one.end) json["downtime"].back()["down_ms"] = (*one.end - one.begin) / 1ms;

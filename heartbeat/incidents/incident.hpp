@@ -14,8 +14,8 @@
 namespace inquest::incidents {
 
 struct Incident {
-    reboot_reason::Wall begin{};
-    std::optional<reboot_reason::Wall> end;  ///< nothing: it goes on
+    Wall begin{};
+    std::optional<Wall> end;         ///< nothing: it goes on
     std::vector<std::string> nodes;  ///< that were not well, in the order in which they were met
     std::string worst;               ///< the worst verdict on any of them; `failed`: only VMs
     std::vector<NodeFault> faults;

@@ -40,8 +40,8 @@ std::vector<Availability> availability(const Past& past, const std::vector<Event
 
 std::vector<Unfenceable> unfenceable(const Past& past, const std::vector<Event>& events) {
     std::map<std::string, Unfenceable> all;
-    std::map<std::string, reboot_reason::Wall> since;
-    const auto end = [&](const std::string& node, reboot_reason::Wall when) {
+    std::map<std::string, Wall> since;
+    const auto end = [&](const std::string& node, Wall when) {
         const auto open = since.find(node);
         if (open == since.end()) return;
         all[node].length += when - open->second;
@@ -79,7 +79,7 @@ void add_outcome(Silence& silence, const std::vector<Event>& events) {
 
 }  // namespace
 
-Past look_back(const std::vector<Event>& all, reboot_reason::Wall now, reboot_reason::Wall since) {
+Past look_back(const std::vector<Event>& all, Wall now, Wall since) {
     Past past{.begin = all.empty() ? now : std::max(all.front().time, since), .end = now};
     const auto first =
         std::find_if(all.begin(), all.end(), [&](const Event& one) { return one.time >= since; });

@@ -29,24 +29,22 @@ struct Unfenceable {
 };
 
 struct Past {
-    reboot_reason::Wall
-        begin{};  ///< of what is known; events before it are gone, or were not asked for
-    reboot_reason::Wall end{};
+    Wall begin{};  ///< of what is known; events before it are gone, or were not asked for
+    Wall end{};
     std::vector<Incident> incidents;
     std::vector<Event> failovers;  ///< that an armed cluster would have begun
     std::vector<Silence> closest;  ///< on no path at all: the longest first, five at most
     std::vector<Availability> paths;
     std::vector<Unfenceable> gaps;
-    std::vector<reboot_reason::Wall> rejoined;  ///< this node has missed the time before each
-    std::vector<VmAvailability> vms;            ///< for the caller to add
+    std::vector<Wall> rejoined;       ///< this node has missed the time before each
+    std::vector<VmAvailability> vms;  ///< for the caller to add
     /// From then on `vms` comes from the cluster's history, and this node has missed nothing.
-    std::optional<reboot_reason::Wall> shared_since{};
-    std::vector<reboot_reason::Wall> unmeasured{};  ///< all nodes have missed the time before each
+    std::optional<Wall> shared_since{};
+    std::vector<Wall> unmeasured{};  ///< all nodes have missed the time before each
 };
 
 /// `all` events of one node, oldest first, up to `now`. The period begins with the first of them,
 /// or at `since` if that is later.
-Past look_back(const std::vector<Event>& all, reboot_reason::Wall now,
-               reboot_reason::Wall since = {});
+Past look_back(const std::vector<Event>& all, Wall now, Wall since = {});
 
 }  // namespace inquest::incidents

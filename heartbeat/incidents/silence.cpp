@@ -47,7 +47,7 @@ class SilenceReader {
     }
 
  private:
-    void begin(const std::string& peer, const std::string& path, reboot_reason::Wall time) {
+    void begin(const std::string& peer, const std::string& path, Wall time) {
         if (open_.try_emplace({peer, path}, all_.size()).second)
             all_.push_back({peer, path, time, {}});
     }
@@ -77,7 +77,7 @@ class SilenceReader {
     std::vector<Silence> all_;
     std::map<std::pair<std::string, std::string>, std::size_t> open_;
     std::set<std::string> judged_;
-    std::map<std::string, std::map<std::string, reboot_reason::Wall>> awaited_;  ///< by peer, path
+    std::map<std::string, std::map<std::string, Wall>> awaited_;  ///< by peer, path
 };
 
 }  // namespace
@@ -100,10 +100,10 @@ std::vector<Silence> whole_silences_of(const std::vector<Event>& events) {
     std::vector<Silence> whole;
     for (const auto& [peer, parts] : silences) {
         // Whatever lies in a silence of each path: it can only begin where one of them does.
-        constexpr auto lasting = reboot_reason::Wall::max();
-        std::multiset<reboot_reason::Wall> ends;  // of the silences that cover `begin`
+        constexpr auto lasting = Wall::max();
+        std::multiset<Wall> ends;  // of the silences that cover `begin`
         for (auto part = parts.begin(); part != parts.end();) {
-            const reboot_reason::Wall begin = part->begin;
+            const Wall begin = part->begin;
             for (; part != parts.end() && part->begin == begin; ++part)
                 ends.insert(part->end.value_or(lasting));
             ends.erase(ends.begin(), ends.upper_bound(begin));

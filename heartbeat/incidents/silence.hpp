@@ -11,14 +11,14 @@ namespace inquest::incidents {
 
 struct Silence {
     std::string peer;
-    std::string path;                        ///< empty: on none of them
-    reboot_reason::Wall begin{};             ///< the last beat before it
-    std::optional<reboot_reason::Wall> end;  ///< nothing: it goes on
-    bool was_fenced = false;                 ///< only look_back() sets these two
+    std::string path;         ///< empty: on none of them
+    Wall begin{};             ///< the last beat before it
+    std::optional<Wall> end;  ///< nothing: it goes on
+    bool was_fenced = false;  ///< only look_back() sets these two
     bool has_left = false;
 
     /// Pre: it has ended, or `now` is behind its begin.
-    Duration length(reboot_reason::Wall now) const { return end.value_or(now) - begin; }
+    Duration length(Wall now) const { return end.value_or(now) - begin; }
 };
 
 /// Of each path, in the order in which they began.

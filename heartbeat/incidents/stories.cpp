@@ -14,7 +14,6 @@ namespace inquest::incidents {
 namespace {
 
 using namespace std::chrono_literals;
-using reboot_reason::Wall;
 
 /// An inquestd that has not seen the VM run before reports only a start that takes over a minute.
 constexpr Duration unreported_start_max = 90s;

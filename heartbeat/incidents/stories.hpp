@@ -25,14 +25,14 @@ inline constexpr std::size_t story_lines_max = 40;
 
 struct Story {
     enum class Kind : std::uint8_t { fence, failover, legs };
-    using Lines = std::multimap<reboot_reason::Wall, std::string>;
+    using Lines = std::multimap<Wall, std::string>;
 
     Kind kind = Kind::fence;
     std::string subject{};  ///< the node, the VM or the bond
     std::string key{};      ///< unique in the cluster
     Lines lines{};
     std::string error{};  ///< empty: it has ended well. A later success is another story
-    reboot_reason::Wall due{};
+    Wall due{};
 };
 
 /// False for the many events that change no story.
@@ -43,14 +43,14 @@ class StoryReader {
     /// One node's events, oldest first.
     void take(const Event& event);
     /// The complete stories, oldest first. Each is returned until it is too old.
-    std::vector<Story> stories(reboot_reason::Wall now);
+    std::vector<Story> stories(Wall now);
 
  private:
     struct Fencing {
         Story story{};               ///< its error is the first failure of a device
         Story::Lines assignments{};  ///< of its VMs
-        std::optional<reboot_reason::Wall> failed_at{};
-        std::optional<reboot_reason::Wall> proven_at{};
+        std::optional<Wall> failed_at{};
+        std::optional<Wall> proven_at{};
         bool has_switched = false;
         bool is_over = false;
     };
@@ -58,8 +58,8 @@ class StoryReader {
         Story::Lines lines{};
         std::string key{};   ///< empty: the VM was not assigned to this node
         std::string from{};  ///< the node that has lost it; empty: no failover is under way
-        reboot_reason::Wall begin{};
-        reboot_reason::Wall awaited_since{};
+        Wall begin{};
+        Wall awaited_since{};
         bool is_down = false;
     };
     struct Bond {
@@ -75,8 +75,8 @@ class StoryReader {
     void take_vm_entry(const Event& event, const std::string& vm);
     void take_assignment(const Event& event, Outage& outage);
     void take_downtime(const Event& event);
-    void expire_failover(const std::string& vm, reboot_reason::Wall now);
-    void finish_failover(const std::string& vm, reboot_reason::Wall time, const std::string& error);
+    void expire_failover(const std::string& vm, Wall now);
+    void finish_failover(const std::string& vm, Wall time, const std::string& error);
     void take_leg(const Event& event);
 
     std::map<std::string, Fencing> fencings_;  ///< the last of each node

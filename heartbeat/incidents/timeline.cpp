@@ -47,7 +47,7 @@ class Writer {
         for (const Silence& silence : silences_) wire(silence);
         own_links();
         std::string all = fmt::format("# {}\n# Seen by {}, from {}.\n", headline(incident_),
-                                      observer_, reboot_reason::wall_phrase(incident_.begin));
+                                      observer_, wall_phrase(incident_.begin));
         Duration last = warm_up;
         for (const auto& [when, line] : lines_) {
             all += fmt::format("{:<10} {}\n", written(when), line);
@@ -62,12 +62,12 @@ class Writer {
                            std::chrono::duration_cast<std::chrono::milliseconds>(when).count());
     }
 
-    void add(reboot_reason::Wall when, std::string line) {
+    void add(Wall when, std::string line) {
         const Duration since = std::max(when - first(), Duration::zero());
         lines_.emplace(warm_up + since, std::move(line));
     }
 
-    reboot_reason::Wall first() const {
+    Wall first() const {
         return silences_.empty() ? incident_.begin
                                  : std::min(incident_.begin, silences_.front().begin);
     }
@@ -133,7 +133,7 @@ class Writer {
     std::string observer_;
     std::set<std::string> peers_;
     std::set<std::string> off_;
-    std::map<std::string, reboot_reason::Wall> cut_;  ///< what was cut last, and when
+    std::map<std::string, Wall> cut_;  ///< what was cut last, and when
     std::multimap<Duration, std::string> lines_;
 };
 

@@ -10,8 +10,6 @@
 namespace inquest::incidents {
 namespace {
 
-using reboot_reason::Wall;
-
 /// Two marks of a downtime that begin so close together are two measurements of it.
 constexpr Duration same_downtime_within = std::chrono::seconds(1);
 

@@ -28,12 +28,12 @@ struct VmAvailability {
 /// began. `is_wanted` has the VMs that are guarded at `end`. The result is sorted by name.
 std::vector<VmAvailability> vm_availability(const std::vector<Event>& events,
                                             const std::map<std::string, bool>& is_wanted,
-                                            reboot_reason::Wall begin, reboot_reason::Wall end);
+                                            Wall begin, Wall end);
 
 /// The same from the cluster's history, and so alike on every node. This node's `events` only
 /// supply the time before the cluster kept a history. Pre: the history has a begin.
 std::vector<VmAvailability> shared_availability(const VmHistory& history,
-                                                const std::vector<Event>& events,
-                                                reboot_reason::Wall begin, reboot_reason::Wall end);
+                                                const std::vector<Event>& events, Wall begin,
+                                                Wall end);
 
 }  // namespace inquest::incidents

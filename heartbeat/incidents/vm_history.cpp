@@ -43,11 +43,10 @@ std::string history_line(std::uint64_t key, const VmHistory::Record& record) {
     return fmt::format("{} {}\n", record.hash, mark_text(key, record));
 }
 
-std::vector<const VmHistory::Records::value_type*> VmHistory::counted(
-    reboot_reason::Wall now) const {
+std::vector<const VmHistory::Records::value_type*> VmHistory::counted(Wall now) const {
     std::vector<const Records::value_type*> kept, behind;
     for (const auto& one : records_) {
-        const reboot_reason::Wall written = one.second.written;
+        const Wall written = one.second.written;
         if (written > now + history_skew_max) continue;
         const auto lag_after = [&](const auto& marks) {
             return marks.empty() ? Duration::zero() : marks.back()->second.written - written;
@@ -69,7 +68,7 @@ std::vector<const VmHistory::Records::value_type*> VmHistory::counted(
     return kept;
 }
 
-const VmMark& VmHistory::append(const VmMark& mark, reboot_reason::Wall now) {
+const VmMark& VmHistory::append(const VmMark& mark, Wall now) {
     auto key = static_cast<std::uint64_t>(now.time_since_epoch().count());
     if (!records_.empty()) key = std::max(key, records_.rbegin()->first + 1);
     Record& added = records_[key] = {mark, 0, now};
@@ -132,8 +131,8 @@ void VmHistory::merge(std::string_view lines) {
         std::int64_t written = 0, since = 0;
         fields >> read.hash >> key >> written >> since >> read.mark.vm >> read.mark.state;
         std::getline(fields.ignore(), read.mark.name);
-        read.mark.since = reboot_reason::Wall(Duration(since));
-        read.written = reboot_reason::Wall(Duration(written));
+        read.mark.since = Wall(Duration(since));
+        read.written = Wall(Duration(written));
         if (written < 0 || since < 0 || line.size() > history_line_bytes_max ||
             read.hash != history_hash(mark_text(key, read)))
             continue;
@@ -161,7 +160,7 @@ void VmHistory::trim() {
     }
 }
 
-std::optional<reboot_reason::Wall> VmHistory::begin_time(reboot_reason::Wall now) const {
+std::optional<Wall> VmHistory::begin_time(Wall now) const {
     if (records_.empty()) return std::nullopt;
     const std::size_t old = is_full() ? records_.size() - marks_max_ : 0;
     const std::uint64_t first =
@@ -172,9 +171,8 @@ std::optional<reboot_reason::Wall> VmHistory::begin_time(reboot_reason::Wall now
     return std::nullopt;
 }
 
-std::vector<reboot_reason::Wall> VmHistory::gap_ends(reboot_reason::Wall since,
-                                                     reboot_reason::Wall now) const {
-    std::vector<reboot_reason::Wall> ends;
+std::vector<Wall> VmHistory::gap_ends(Wall since, Wall now) const {
+    std::vector<Wall> ends;
     for (const auto* one : counted(now)) {
         const VmMark& mark = one->second.mark;
         if (mark.vm == 0 && mark.name == gap_end_name && mark.since >= since)

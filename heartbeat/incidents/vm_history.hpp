@@ -7,7 +7,7 @@
 // clock, and of a node that was cut off.
 #pragma once
 
-#include "heartbeat/reboot_reason/wall.hpp"
+#include "heartbeat/base/wall/wall.hpp"
 
 #include <cstddef>
 #include <cstdint>
@@ -30,7 +30,7 @@ struct VmMark {
     std::uint64_t vm = 0;  ///< a hash of its UUID; 0: a coordinator begins to measure
     std::string name;
     std::string state;  ///< `running`, `stopped`, `unguarded`, or the cause of a downtime
-    reboot_reason::Wall since{};
+    Wall since{};
 
     bool is_wanted() const { return state != "stopped" && state != "unguarded"; }
     bool is_down() const { return is_wanted() && state != "running"; }
@@ -38,7 +38,7 @@ struct VmMark {
 
 /// What the coordinator sees at one moment.
 struct VmSurvey {
-    reboot_reason::Wall time{};
+    Wall time{};
     std::vector<VmMark> ended{};  ///< downtimes that end now; one without length was a false alarm
     std::vector<VmMark>
         vms{};  ///< all guarded ones; an empty state: it is to run, and may or may not
@@ -50,8 +50,8 @@ class VmHistory {
  public:
     struct Record {
         VmMark mark;
-        std::uint64_t hash = 0;         ///< of its line
-        reboot_reason::Wall written{};  ///< by the coordinator's clock
+        std::uint64_t hash = 0;  ///< of its line
+        Wall written{};          ///< by the coordinator's clock
     };
     /// The key orders the marks as they were written.
     using Records = std::map<std::uint64_t, Record>;
@@ -67,21 +67,20 @@ class VmHistory {
     const Records& records() const { return records_; }
     /// The marks that count at `now`, in their order. Those from the future do not, nor those of a
     /// clock that went back, until that clock has run up to the marks before them.
-    std::vector<const Records::value_type*> counted(reboot_reason::Wall now) const;
+    std::vector<const Records::value_type*> counted(Wall now) const;
     /// The ends of the times in which no coordinator measured.
-    std::vector<reboot_reason::Wall> gap_ends(reboot_reason::Wall since,
-                                              reboot_reason::Wall now) const;
+    std::vector<Wall> gap_ends(Wall since, Wall now) const;
     /// The sum of all marks' hashes.
     std::uint64_t hash() const { return hash_; }
     /// It rises with each new mark.
     std::uint64_t revision() const { return revision_; }
     bool is_full() const { return records_.size() > marks_max_; }
     /// The history is complete from this time on.
-    std::optional<reboot_reason::Wall> begin_time(reboot_reason::Wall now) const;
+    std::optional<Wall> begin_time(Wall now) const;
     std::string text() const;
 
  private:
-    const VmMark& append(const VmMark& mark, reboot_reason::Wall now);
+    const VmMark& append(const VmMark& mark, Wall now);
     void mark_begin(const VmSurvey& survey);
     void trim();
 

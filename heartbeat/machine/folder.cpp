@@ -1,7 +1,7 @@
 #include "heartbeat/machine/folder.hpp"
 
-#include "heartbeat/files/reading.hpp"
-#include "heartbeat/files/whole_file.hpp"
+#include "heartbeat/base/files/reading.hpp"
+#include "heartbeat/base/files/whole_file.hpp"
 
 #include <fmt/format.h>
 

@@ -1,7 +1,7 @@
 #include "heartbeat/machine/reading.hpp"
 
+#include "heartbeat/base/files/reading.hpp"
 #include "heartbeat/core/settings/digest.hpp"
-#include "heartbeat/files/reading.hpp"
 
 #include <fmt/format.h>
 

@@ -1,7 +1,7 @@
 #include "heartbeat/netconsole/configfs.hpp"
 
 #include "heartbeat/base/descriptor.hpp"
-#include "heartbeat/files/reading.hpp"
+#include "heartbeat/base/files/reading.hpp"
 #include "heartbeat/netconsole/message.hpp"
 
 #include <fmt/format.h>

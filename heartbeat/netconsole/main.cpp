@@ -1,10 +1,10 @@
 // inquest-netconsole: makes the kernel announce a panic to the other nodes.
+#include "heartbeat/base/options/options.hpp"
+#include "heartbeat/base/service/instance_lock.hpp"
+#include "heartbeat/base/service/log_line.hpp"
+#include "heartbeat/base/service/shortage_watch.hpp"
 #include "heartbeat/config/files.hpp"
 #include "heartbeat/netconsole/sender.hpp"
-#include "heartbeat/options/options.hpp"
-#include "heartbeat/service/instance_lock.hpp"
-#include "heartbeat/service/log_line.hpp"
-#include "heartbeat/service/shortage_watch.hpp"
 
 #include <exception>
 

@@ -1,12 +1,12 @@
 #include "heartbeat/netconsole/sender.hpp"
 
 #include "heartbeat/base/descriptor.hpp"
+#include "heartbeat/base/service/clocks.hpp"
+#include "heartbeat/base/service/program_output.hpp"
 #include "heartbeat/config/files.hpp"
 #include "heartbeat/config/netconsole_reader.hpp"
 #include "heartbeat/netconsole/configfs.hpp"
 #include "heartbeat/netconsole/message.hpp"
-#include "heartbeat/service/clocks.hpp"
-#include "heartbeat/service/program_output.hpp"
 
 #include <fmt/format.h>
 

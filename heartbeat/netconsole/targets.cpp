@@ -1,9 +1,9 @@
 #include "heartbeat/netconsole/targets.hpp"
 
+#include "heartbeat/base/files/reading.hpp"
+#include "heartbeat/base/service/program_output.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
-#include "heartbeat/files/reading.hpp"
 #include "heartbeat/netconsole/configfs.hpp"
-#include "heartbeat/service/program_output.hpp"
 
 #include <algorithm>
 #include <cstdio>

@@ -79,13 +79,10 @@ json json_body(const std::string& format, const Message& message) {
         return {{"title", message.subject},
                 {"message", message.body},
                 {"priority", message.severity == "error" ? 8 : 4}};
-    return {{"cluster", message.cluster},
-            {"sender", message.sender},
-            {"state", message.state},
-            {"severity", message.severity},
-            {"subject", message.subject},
-            {"text", message.body},
-            {"time", reboot_reason::wall_text(message.time)}};
+    return {{"cluster", message.cluster},     {"sender", message.sender},
+            {"state", message.state},         {"severity", message.severity},
+            {"subject", message.subject},     {"text", message.body},
+            {"time", wall_text(message.time)}};
 }
 
 }  // namespace

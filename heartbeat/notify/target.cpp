@@ -1,9 +1,9 @@
 #include "heartbeat/notify/target.hpp"
 
+#include "heartbeat/base/files/reading.hpp"
 #include "heartbeat/base/saved_text.hpp"
 #include "heartbeat/core/cluster/notification.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
-#include "heartbeat/files/reading.hpp"
 #include "heartbeat/wire/bytes/sanitize.hpp"
 
 #include <fmt/format.h>

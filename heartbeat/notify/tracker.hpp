@@ -6,8 +6,8 @@
 #pragma once
 
 #include "heartbeat/base/time.hpp"
+#include "heartbeat/base/wall/wall.hpp"
 #include "heartbeat/notify/problems.hpp"
-#include "heartbeat/reboot_reason/wall.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -21,8 +21,6 @@
 #include <vector>
 
 namespace inquest::notify {
-
-using reboot_reason::Wall;
 
 inline constexpr Duration delivery_timeout = std::chrono::seconds(20);
 /// Long enough for a delivery and its record.

@@ -1,6 +1,6 @@
 #include "heartbeat/notifyd/daemon_client.hpp"
 
-#include "heartbeat/service/local_socket.hpp"
+#include "heartbeat/base/service/local_socket.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -18,7 +18,7 @@ bool is_readable(const Descriptor& socket, Duration timeout) {
     return socket.is_open() && ::poll(&ready, 1, static_cast<int>(timeout / 1ms)) == 1;
 }
 
-wire::Request events_request(reboot_reason::Wall since, wire::Follow follow) {
+wire::Request events_request(Wall since, wire::Follow follow) {
     const Duration back = std::clamp<Duration>(wall_now() - since + 1s, 1s, wire::since_max);
     return {.verb = wire::Verb::events,
             .since = std::chrono::floor<std::chrono::milliseconds>(back),
@@ -27,9 +27,7 @@ wire::Request events_request(reboot_reason::Wall since, wire::Follow follow) {
 
 }  // namespace
 
-reboot_reason::Wall wall_now() {
-    return std::chrono::time_point_cast<Duration>(std::chrono::system_clock::now());
-}
+Wall wall_now() { return std::chrono::time_point_cast<Duration>(std::chrono::system_clock::now()); }
 
 std::optional<std::string> receive_message(const Descriptor& socket, Duration timeout) {
     if (!is_readable(socket, timeout)) return std::nullopt;
@@ -48,7 +46,7 @@ std::optional<nlohmann::json> DaemonClient::ask(const wire::Request& request) co
     return std::make_optional(std::move(reply));
 }
 
-std::vector<incidents::Event> DaemonClient::story_since(reboot_reason::Wall time) const {
+std::vector<incidents::Event> DaemonClient::story_since(Wall time) const {
     auto client = api::send_request(run_, events_request(time, wire::Follow::no));
     if (!client) return {};
     std::vector<incidents::Event> events;
@@ -61,7 +59,7 @@ std::vector<incidents::Event> DaemonClient::story_since(reboot_reason::Wall time
     return events;
 }
 
-std::vector<incidents::Event> DaemonClient::new_events(reboot_reason::Wall first) {
+std::vector<incidents::Event> DaemonClient::new_events(Wall first) {
     bool is_replay = !following_;
     if (is_replay) {
         auto client =

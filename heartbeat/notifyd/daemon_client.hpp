@@ -15,7 +15,7 @@
 
 namespace inquest::notify {
 
-reboot_reason::Wall wall_now();
+Wall wall_now();
 
 /// One message of a local socket; nothing at its end, or if none comes in time.
 std::optional<std::string> receive_message(const Descriptor& socket, Duration timeout);
@@ -28,17 +28,17 @@ class DaemonClient {
     std::optional<nlohmann::json> ask(const wire::Request& request) const;
 
     /// The events that a message may tell of. Those of a silent inquestd are missing.
-    std::vector<incidents::Event> story_since(reboot_reason::Wall time) const;
+    std::vector<incidents::Event> story_since(Wall time) const;
 
     /// The ledger entries and downtimes since the last call, also across restarts of inquestd. The
     /// first call goes back to `first`.
-    std::vector<incidents::Event> new_events(reboot_reason::Wall first);
+    std::vector<incidents::Event> new_events(Wall first);
 
  private:
     std::filesystem::path run_;
     std::optional<api::Client> following_;
-    std::optional<reboot_reason::Wall> newest_;
-    std::optional<reboot_reason::Wall> repeats_until_;
+    std::optional<Wall> newest_;
+    std::optional<Wall> repeats_until_;
 };
 
 }  // namespace inquest::notify

@@ -1,8 +1,8 @@
 #include "heartbeat/notifyd/host_checker.hpp"
 
 #include "heartbeat/base/descriptor.hpp"
-#include "heartbeat/service/log_line.hpp"
-#include "heartbeat/service/program_output.hpp"
+#include "heartbeat/base/service/log_line.hpp"
+#include "heartbeat/base/service/program_output.hpp"
 
 #include <chrono>
 #include <csignal>

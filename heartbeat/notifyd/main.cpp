@@ -1,8 +1,8 @@
 // inquest-notifyd: tells people of incidents, by mail, webhook or a program.
+#include "heartbeat/base/options/options.hpp"
+#include "heartbeat/base/service/log_line.hpp"
+#include "heartbeat/base/service/shortage_watch.hpp"
 #include "heartbeat/notifyd/run.hpp"
-#include "heartbeat/options/options.hpp"
-#include "heartbeat/service/log_line.hpp"
-#include "heartbeat/service/shortage_watch.hpp"
 
 #include <exception>
 

@@ -1,13 +1,13 @@
 #include "heartbeat/notifyd/notifier.hpp"
 
+#include "heartbeat/base/files/own_file.hpp"
+#include "heartbeat/base/service/log_line.hpp"
+#include "heartbeat/base/service/shortage_watch.hpp"
 #include "heartbeat/core/node/transition.hpp"
-#include "heartbeat/files/own_file.hpp"
 #include "heartbeat/health/host/asking.hpp"
 #include "heartbeat/notify/message.hpp"
 #include "heartbeat/notify/target.hpp"
 #include "heartbeat/notifyd/delivery.hpp"
-#include "heartbeat/service/log_line.hpp"
-#include "heartbeat/service/shortage_watch.hpp"
 
 #include <fmt/format.h>
 
@@ -225,8 +225,8 @@ void Notifier::record(const std::string& target, const std::optional<Error>& err
         record_.errors.erase(target);
         return service::log_line(program_name, fmt::format("target={} delivered", target));
     }
-    record_.errors[target] = fmt::format("the delivery at {} failed: {}",
-                                         reboot_reason::wall_phrase(wall_now()), error->message);
+    record_.errors[target] =
+        fmt::format("the delivery at {} failed: {}", wall_phrase(wall_now()), error->message);
     service::log_error(program_name, fmt::format("target={} failed: {}", target, error->message));
 }
 

@@ -1,9 +1,9 @@
 #include "heartbeat/notifyd/program.hpp"
 
 #include "heartbeat/base/descriptor.hpp"
+#include "heartbeat/base/service/program_output.hpp"
 #include "heartbeat/config/program_file.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
-#include "heartbeat/service/program_output.hpp"
 #include "heartbeat/wire/bytes/sanitize.hpp"
 
 #include <fmt/format.h>

@@ -1,8 +1,8 @@
 #include "heartbeat/notifyd/requests.hpp"
 
+#include "heartbeat/base/service/local_socket.hpp"
 #include "heartbeat/base/shortage.hpp"
 #include "heartbeat/notifyd/program.hpp"
-#include "heartbeat/service/local_socket.hpp"
 
 #include <algorithm>
 #include <chrono>

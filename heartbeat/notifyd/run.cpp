@@ -1,11 +1,11 @@
 #include "heartbeat/notifyd/run.hpp"
 
+#include "heartbeat/base/service/failure.hpp"
+#include "heartbeat/base/service/instance_lock.hpp"
+#include "heartbeat/base/service/log_line.hpp"
 #include "heartbeat/notifyd/host_checker.hpp"
 #include "heartbeat/notifyd/notifier.hpp"
 #include "heartbeat/notifyd/requests.hpp"
-#include "heartbeat/service/failure.hpp"
-#include "heartbeat/service/instance_lock.hpp"
-#include "heartbeat/service/log_line.hpp"
 
 #include <systemd/sd-daemon.h>
 

@@ -4,9 +4,9 @@
 
 #include "heartbeat/base/fixed_vector.hpp"
 #include "heartbeat/base/ids.hpp"
+#include "heartbeat/base/threads/bell.hpp"
+#include "heartbeat/base/threads/handover.hpp"
 #include "heartbeat/base/time.hpp"
-#include "heartbeat/threads/bell.hpp"
-#include "heartbeat/threads/handover.hpp"
 #include "heartbeat/wire/beats/beat_codec.hpp"
 #include "heartbeat/wire/beats/disk_slot.hpp"
 #include "heartbeat/wire/beats/poison_pill.hpp"

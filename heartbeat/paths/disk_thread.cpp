@@ -1,10 +1,10 @@
 #include "heartbeat/paths/disk_thread.hpp"
 
 #include "heartbeat/base/descriptor.hpp"
+#include "heartbeat/base/service/clocks.hpp"
 #include "heartbeat/base/shortage.hpp"
+#include "heartbeat/base/threads/apart.hpp"
 #include "heartbeat/paths/slot_watch.hpp"
-#include "heartbeat/service/clocks.hpp"
-#include "heartbeat/threads/apart.hpp"
 
 #include <algorithm>
 #include <cerrno>

@@ -1,6 +1,6 @@
 #include "heartbeat/reboot_reason/boot_id.hpp"
 
-#include "heartbeat/files/reading.hpp"
+#include "heartbeat/base/files/reading.hpp"
 
 #include <fmt/format.h>
 

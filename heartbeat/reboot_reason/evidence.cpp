@@ -1,6 +1,6 @@
 #include "heartbeat/reboot_reason/evidence.hpp"
 
-#include "heartbeat/files/reading.hpp"
+#include "heartbeat/base/files/reading.hpp"
 #include "heartbeat/reboot_reason/power_records.hpp"
 
 #include <fmt/format.h>

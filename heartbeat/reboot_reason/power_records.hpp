@@ -2,7 +2,7 @@
 // that was done in order.
 #pragma once
 
-#include "heartbeat/reboot_reason/wall.hpp"
+#include "heartbeat/base/wall/wall.hpp"
 
 #include <cstddef>
 #include <optional>

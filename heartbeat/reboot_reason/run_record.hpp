@@ -7,7 +7,7 @@
 #pragma once
 
 #include "heartbeat/base/ids.hpp"
-#include "heartbeat/reboot_reason/wall.hpp"
+#include "heartbeat/base/wall/wall.hpp"
 
 #include <tl/expected.hpp>
 

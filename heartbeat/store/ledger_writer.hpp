@@ -5,10 +5,10 @@
 // What waits is made durable together: a slow disk makes larger transactions, not a longer queue.
 #pragma once
 
+#include "heartbeat/base/threads/bell.hpp"
+#include "heartbeat/base/threads/handover.hpp"
 #include "heartbeat/ledger/event.hpp"
 #include "heartbeat/store/database.hpp"
-#include "heartbeat/threads/bell.hpp"
-#include "heartbeat/threads/handover.hpp"
 
 #include <atomic>
 #include <chrono>

@@ -1,7 +1,7 @@
 #include "heartbeat/watchdog/device.hpp"
 
+#include "heartbeat/base/service/local_socket.hpp"
 #include "heartbeat/core/settings/watchdog_timing.hpp"
-#include "heartbeat/service/local_socket.hpp"
 #include "heartbeat/watchdog/drivers.hpp"
 #include "heartbeat/watchdog/listing.hpp"
 

@@ -1,9 +1,9 @@
 #include "heartbeat/watchdog/feeder.hpp"
 
+#include "heartbeat/base/service/clocks.hpp"
 #include "heartbeat/base/shortage.hpp"
-#include "heartbeat/service/clocks.hpp"
-#include "heartbeat/threads/apart.hpp"
-#include "heartbeat/threads/bell.hpp"
+#include "heartbeat/base/threads/apart.hpp"
+#include "heartbeat/base/threads/bell.hpp"
 #include "heartbeat/watchdog/device.hpp"
 
 #include <atomic>

@@ -1,6 +1,6 @@
 #include "heartbeat/watchdog/trust.hpp"
 
-#include "heartbeat/files/reading.hpp"
+#include "heartbeat/base/files/reading.hpp"
 #include "heartbeat/watchdog/board.hpp"
 #include "heartbeat/watchdog/drivers.hpp"
 

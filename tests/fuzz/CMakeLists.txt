@@ -32,9 +32,9 @@ add_library(reply_reader STATIC ${PROJECT_SOURCE_DIR}/heartbeat/cli/text/reply.c
 target_include_directories(reply_reader PRIVATE ${PROJECT_SOURCE_DIR})
 target_link_libraries(reply_reader PRIVATE inquest_base)
 
-fuzz_sources(config heartbeat cli/arguments/placed_address cli/text/moment reboot_reason/wall)
+fuzz_sources(config heartbeat cli/arguments/placed_address cli/text/moment base/wall/wall)
 
-fuzz_sources(events heartbeat notify/target reboot_reason/wall)
+fuzz_sources(events heartbeat notify/target base/wall/wall)
 fuzz_sources(events heartbeat/incidents history_exchange old_sentences vm_history)
 fuzz_sources(events heartbeat/incidents downtime event faults headline incident past silence
              timeline vm_availability)

@@ -2,8 +2,8 @@
 //
 // Judged by content and order, not by speed: waits end when what they wait for is there, and their
 // bound is far beyond any machine's slowness.
+#include "heartbeat/base/service/clocks.hpp"
 #include "heartbeat/paths/disk.hpp"
-#include "heartbeat/service/clocks.hpp"
 
 #include <doctest/doctest.h>
 

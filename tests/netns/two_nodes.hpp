@@ -1,8 +1,8 @@
 // Two network namespaces with a pair of veths, and the sockets of a udp path in them.
 #pragma once
 
+#include "heartbeat/base/service/clocks.hpp"
 #include "heartbeat/paths/socket_path.hpp"
-#include "heartbeat/service/clocks.hpp"
 #include "tests/netns/network_namespace.hpp"
 
 #include <doctest/doctest.h>

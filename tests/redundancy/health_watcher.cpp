@@ -1,11 +1,11 @@
 #include "tests/redundancy/health_watcher.hpp"
 
+#include "heartbeat/base/wall/wall.hpp"
 #include "heartbeat/core/detector/fault_side.hpp"
 #include "heartbeat/daemon/control/history_replies.hpp"
 #include "heartbeat/daemon/control/matrix_replies.hpp"
 #include "heartbeat/daemon/network/leg_transition.hpp"
 #include "heartbeat/health/assess.hpp"
-#include "heartbeat/reboot_reason/wall.hpp"
 #include "tests/sim/world/world.hpp"
 
 #include <algorithm>
@@ -33,8 +33,7 @@ api::Status status_on(const World& world, std::size_t host) {
     const Clocks clocks = clocks_on(world, host);
     const NodeReport report = world.host(host).node().report(clocks.now);
     api::Status status;
-    status.time = reboot_reason::wall_text(
-        reboot_reason::Wall(std::chrono::floor<std::chrono::seconds>(clocks.realtime)));
+    status.time = wall_text(Wall(std::chrono::floor<std::chrono::seconds>(clocks.realtime)));
     status.level = supported_level;
     status.node = report.name;
     status.quorate = report.quorate;

@@ -68,11 +68,12 @@ MAY_INCLUDE = {
     "options": [],
     "paths": ["service", "threads", "wire"],
     "placement": ["core_cluster"],
-    "reboot_reason": ["core_settings", "files"],
+    "reboot_reason": ["core_settings", "files", "wall"],
     "service": ["base"],
     "store": ["ledger", "threads"],
     "threads": ["base"],
     "vm_options": ["config", "wire_local"],
+    "wall": ["base"],
     "watchdog": ["config", "files", "service", "threads", "wire"],
     "web": ["config", "files", "health", "incidents", "service", "wire"],
     "wire": ["wire_beats", "wire_local"],  # a group without files of its own

@@ -1,6 +1,6 @@
 #include "vmguard/ceph/asking.hpp"
 
-#include "heartbeat/service/program_output.hpp"
+#include "heartbeat/base/service/program_output.hpp"
 
 #include <nlohmann/json.hpp>
 

@@ -1,6 +1,6 @@
 #include "vmguard/evidence/devices.hpp"
 
-#include "heartbeat/service/program_output.hpp"
+#include "heartbeat/base/service/program_output.hpp"
 #include "vmguard/storage/block_device.hpp"
 
 #include <fmt/format.h>

@@ -1,7 +1,7 @@
 #include "vmguard/libvirt/connection.hpp"
 
-#include "heartbeat/files/own_file.hpp"
-#include "heartbeat/service/shortage_watch.hpp"
+#include "heartbeat/base/files/own_file.hpp"
+#include "heartbeat/base/service/shortage_watch.hpp"
 #include "heartbeat/wire/bytes/binary_text.hpp"
 #include "heartbeat/wire/local/fence_line.hpp"
 #include "vmguard/libvirt/xml/consoles.hpp"

@@ -1,7 +1,7 @@
 #include "vmguard/libvirt/console_store.hpp"
 
+#include "heartbeat/base/files/own_file.hpp"
 #include "heartbeat/core/settings/digest.hpp"
-#include "heartbeat/files/own_file.hpp"
 #include "vmguard/libvirt/firmware_state.hpp"
 #include "vmguard/libvirt/xml/consoles.hpp"
 #include "vmguard/rules/hook_question.hpp"

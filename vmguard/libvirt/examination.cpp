@@ -1,6 +1,6 @@
 #include "vmguard/libvirt/examination.hpp"
 
-#include "heartbeat/files/own_file.hpp"
+#include "heartbeat/base/files/own_file.hpp"
 #include "vmguard/domain/extra_disks.hpp"
 #include "vmguard/libvirt/console_store.hpp"
 #include "vmguard/libvirt/firmware_state.hpp"

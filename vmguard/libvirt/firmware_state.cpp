@@ -1,7 +1,7 @@
 #include "vmguard/libvirt/firmware_state.hpp"
 
+#include "heartbeat/base/files/own_file.hpp"
 #include "heartbeat/core/settings/digest.hpp"
-#include "heartbeat/files/own_file.hpp"
 #include "vmguard/libvirt/xml/needs.hpp"
 #include "vmguard/rules/hook_question.hpp"
 #include "vmguard/storage/pool_volume.hpp"

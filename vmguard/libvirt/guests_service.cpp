@@ -1,6 +1,6 @@
 #include "vmguard/libvirt/guests_service.hpp"
 
-#include "heartbeat/service/program_output.hpp"
+#include "heartbeat/base/service/program_output.hpp"
 
 #include <chrono>
 #include <string>

@@ -1,6 +1,6 @@
 #include "vmguard/libvirt/hook_proof.hpp"
 
-#include "heartbeat/service/clocks.hpp"
+#include "heartbeat/base/service/clocks.hpp"
 #include "vmguard/rules/hook_question.hpp"
 
 #include <fmt/format.h>

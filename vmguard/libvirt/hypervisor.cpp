@@ -1,8 +1,8 @@
 #include "vmguard/libvirt/hypervisor.hpp"
 
+#include "heartbeat/base/service/clocks.hpp"
+#include "heartbeat/base/service/shortage_watch.hpp"
 #include "heartbeat/core/settings/libvirt_starts.hpp"
-#include "heartbeat/service/clocks.hpp"
-#include "heartbeat/service/shortage_watch.hpp"
 #include "heartbeat/wire/local/fence_line.hpp"
 #include "vmguard/domain/guarded_lists.hpp"
 #include "vmguard/libvirt/autostart.hpp"

@@ -1,7 +1,7 @@
 #include "vmguard/libvirt/lister.hpp"
 
-#include "heartbeat/service/clocks.hpp"
-#include "heartbeat/service/shortage_watch.hpp"
+#include "heartbeat/base/service/clocks.hpp"
+#include "heartbeat/base/service/shortage_watch.hpp"
 #include "heartbeat/wire/bus/released_sentences.hpp"
 #include "heartbeat/wire/bytes/binary_text.hpp"
 #include "vmguard/domain/xml_document.hpp"

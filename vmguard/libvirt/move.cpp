@@ -1,6 +1,6 @@
 #include "vmguard/libvirt/move.hpp"
 
-#include "heartbeat/service/clocks.hpp"
+#include "heartbeat/base/service/clocks.hpp"
 #include "vmguard/libvirt/peer.hpp"
 #include "vmguard/libvirt/stalled_migration.hpp"
 #include "vmguard/libvirt/start.hpp"

@@ -2,7 +2,7 @@
 // disk file has its note in the guard's `shared` folder. Every call may wait for the storage.
 #pragma once
 
-#include "heartbeat/files/own_file.hpp"
+#include "heartbeat/base/files/own_file.hpp"
 #include "vmguard/rules/hypervisor.hpp"
 
 #include <filesystem>

@@ -1,6 +1,6 @@
 #include "vmguard/libvirt/peer.hpp"
 
-#include "heartbeat/service/clocks.hpp"
+#include "heartbeat/base/service/clocks.hpp"
 
 #include <chrono>
 #include <cstddef>

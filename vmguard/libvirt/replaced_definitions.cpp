@@ -1,7 +1,7 @@
 #include "vmguard/libvirt/replaced_definitions.hpp"
 
-#include "heartbeat/files/own_file.hpp"
-#include "heartbeat/files/reading.hpp"
+#include "heartbeat/base/files/own_file.hpp"
+#include "heartbeat/base/files/reading.hpp"
 
 #include <fmt/format.h>
 

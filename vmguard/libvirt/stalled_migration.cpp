@@ -1,7 +1,7 @@
 #include "vmguard/libvirt/stalled_migration.hpp"
 
 #include "heartbeat/base/descriptor.hpp"
-#include "heartbeat/files/other_process.hpp"
+#include "heartbeat/base/files/other_process.hpp"
 #include "vmguard/qemu/migration_stream.hpp"
 
 #include <boost/asio/ip/tcp.hpp>

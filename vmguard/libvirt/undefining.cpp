@@ -1,8 +1,8 @@
 #include "vmguard/libvirt/undefining.hpp"
 
+#include "heartbeat/base/files/own_file.hpp"
 #include "heartbeat/base/printable.hpp"
-#include "heartbeat/files/own_file.hpp"
-#include "heartbeat/service/failure.hpp"
+#include "heartbeat/base/service/failure.hpp"
 #include "vmguard/libvirt/connection.hpp"
 #include "vmguard/rules/hook_question.hpp"
 

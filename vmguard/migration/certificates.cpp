@@ -1,6 +1,6 @@
 #include "vmguard/migration/certificates.hpp"
 
-#include "heartbeat/service/failure.hpp"
+#include "heartbeat/base/service/failure.hpp"
 
 #include <algorithm>
 #include <arpa/inet.h>

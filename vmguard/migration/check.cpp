@@ -1,8 +1,8 @@
 #include "vmguard/migration/check.hpp"
 
+#include "heartbeat/base/files/reading.hpp"
+#include "heartbeat/base/files/try_lock.hpp"
 #include "heartbeat/config/migration_reader.hpp"
-#include "heartbeat/files/reading.hpp"
-#include "heartbeat/files/try_lock.hpp"
 #include "vmguard/libvirt/peer.hpp"
 #include "vmguard/migration/listener.hpp"
 #include "vmguard/migration/port_filter.hpp"

@@ -1,7 +1,7 @@
 #include "vmguard/migration/listener.hpp"
 
-#include "heartbeat/service/failure.hpp"
-#include "heartbeat/service/program_output.hpp"
+#include "heartbeat/base/service/failure.hpp"
+#include "heartbeat/base/service/program_output.hpp"
 #include "vmguard/libvirt/peer.hpp"
 
 #include <algorithm>

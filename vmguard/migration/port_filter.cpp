@@ -1,8 +1,8 @@
 #include "vmguard/migration/port_filter.hpp"
 
-#include "heartbeat/service/clocks.hpp"
-#include "heartbeat/service/log_line.hpp"
-#include "heartbeat/service/program_output.hpp"
+#include "heartbeat/base/service/clocks.hpp"
+#include "heartbeat/base/service/log_line.hpp"
+#include "heartbeat/base/service/program_output.hpp"
 #include "vmguard/migration/tls_files.hpp"
 
 #include <fmt/format.h>

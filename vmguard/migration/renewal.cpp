@@ -1,10 +1,10 @@
 #include "vmguard/migration/renewal.hpp"
 
+#include "heartbeat/base/service/failure.hpp"
+#include "heartbeat/base/service/instance_lock.hpp"
+#include "heartbeat/base/service/log_line.hpp"
 #include "heartbeat/config/files.hpp"
 #include "heartbeat/config/migration_reader.hpp"
-#include "heartbeat/service/failure.hpp"
-#include "heartbeat/service/instance_lock.hpp"
-#include "heartbeat/service/log_line.hpp"
 #include "heartbeat/wire/bytes/keys.hpp"
 #include "vmguard/migration/listener.hpp"
 #include "vmguard/migration/port_filter.hpp"

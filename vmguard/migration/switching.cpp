@@ -1,8 +1,8 @@
 #include "vmguard/migration/switching.hpp"
 
+#include "heartbeat/base/files/own_file.hpp"
+#include "heartbeat/base/service/failure.hpp"
 #include "heartbeat/config/migration_reader.hpp"
-#include "heartbeat/files/own_file.hpp"
-#include "heartbeat/service/failure.hpp"
 #include "vmguard/migration/listener.hpp"
 #include "vmguard/migration/port_filter.hpp"
 #include "vmguard/migration/renewal.hpp"

@@ -1,8 +1,8 @@
 #include "vmguard/migration/tls_files.hpp"
 
-#include "heartbeat/files/own_file.hpp"
-#include "heartbeat/files/reading.hpp"
-#include "heartbeat/service/failure.hpp"
+#include "heartbeat/base/files/own_file.hpp"
+#include "heartbeat/base/files/reading.hpp"
+#include "heartbeat/base/service/failure.hpp"
 
 #include <algorithm>
 #include <array>

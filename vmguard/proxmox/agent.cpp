@@ -1,7 +1,7 @@
 #include "vmguard/proxmox/agent.hpp"
 
-#include "heartbeat/service/clocks.hpp"
-#include "heartbeat/service/local_socket.hpp"
+#include "heartbeat/base/service/clocks.hpp"
+#include "heartbeat/base/service/local_socket.hpp"
 #include "vmguard/proxmox/qemu.hpp"
 
 #include <fmt/format.h>

@@ -1,7 +1,7 @@
 #include "vmguard/proxmox/arrivals.hpp"
 
+#include "heartbeat/base/service/clocks.hpp"
 #include "heartbeat/base/shortage.hpp"
-#include "heartbeat/service/clocks.hpp"
 #include "vmguard/proxmox/config/protection.hpp"
 #include "vmguard/proxmox/host_guest.hpp"
 #include "vmguard/proxmox/qemu.hpp"

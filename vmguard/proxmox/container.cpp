@@ -1,8 +1,8 @@
 #include "vmguard/proxmox/container.hpp"
 
+#include "heartbeat/base/files/reading.hpp"
+#include "heartbeat/base/service/shortage_watch.hpp"
 #include "heartbeat/base/shortage.hpp"
-#include "heartbeat/files/reading.hpp"
-#include "heartbeat/service/shortage_watch.hpp"
 #include "vmguard/domain/summary.hpp"
 #include "vmguard/proxmox/config/container_group.hpp"
 #include "vmguard/proxmox/refusals.hpp"

@@ -1,6 +1,6 @@
 #include "vmguard/proxmox/container_lister.hpp"
 
-#include "heartbeat/service/clocks.hpp"
+#include "heartbeat/base/service/clocks.hpp"
 #include "vmguard/proxmox/config/assessment.hpp"
 #include "vmguard/proxmox/config/container_group.hpp"
 #include "vmguard/proxmox/container.hpp"

@@ -1,8 +1,8 @@
 #include "vmguard/proxmox/container_mounts.hpp"
 
 #include "heartbeat/base/descriptor.hpp"
+#include "heartbeat/base/files/reading.hpp"
 #include "heartbeat/base/shortage.hpp"
-#include "heartbeat/files/reading.hpp"
 #include "vmguard/proxmox/refusals.hpp"
 #include "vmguard/storage/disk_read.hpp"
 

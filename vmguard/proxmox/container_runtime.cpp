@@ -1,6 +1,6 @@
 // The Runtime of a container: its control group and its monitor.
-#include "heartbeat/service/clocks.hpp"
-#include "heartbeat/service/shortage_watch.hpp"
+#include "heartbeat/base/service/clocks.hpp"
+#include "heartbeat/base/service/shortage_watch.hpp"
 #include "vmguard/proxmox/config/assessment.hpp"
 #include "vmguard/proxmox/config/container_group.hpp"
 #include "vmguard/proxmox/container.hpp"

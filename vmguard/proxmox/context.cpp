@@ -1,7 +1,7 @@
 #include "vmguard/proxmox/context.hpp"
 
-#include "heartbeat/files/reading.hpp"
-#include "heartbeat/service/clocks.hpp"
+#include "heartbeat/base/files/reading.hpp"
+#include "heartbeat/base/service/clocks.hpp"
 #include "heartbeat/wire/bytes/binary_text.hpp"
 #include "vmguard/domain/summary.hpp"
 #include "vmguard/rules/cluster_level.hpp"

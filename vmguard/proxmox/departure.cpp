@@ -1,7 +1,7 @@
 #include "vmguard/proxmox/departure.hpp"
 
-#include "heartbeat/files/reading.hpp"
-#include "heartbeat/service/shortage_watch.hpp"
+#include "heartbeat/base/files/reading.hpp"
+#include "heartbeat/base/service/shortage_watch.hpp"
 #include "vmguard/proxmox/arrivals.hpp"
 #include "vmguard/proxmox/host_guest.hpp"
 #include "vmguard/proxmox/rules/handover.hpp"

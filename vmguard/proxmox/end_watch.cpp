@@ -1,6 +1,6 @@
 #include "vmguard/proxmox/end_watch.hpp"
 
-#include "heartbeat/service/clocks.hpp"
+#include "heartbeat/base/service/clocks.hpp"
 #include "vmguard/domain/summary.hpp"
 #include "vmguard/proxmox/qemu.hpp"
 #include "vmguard/proxmox/task.hpp"

@@ -1,7 +1,7 @@
 #include "vmguard/proxmox/host_guest.hpp"
 
-#include "heartbeat/files/reading.hpp"
-#include "heartbeat/service/clocks.hpp"
+#include "heartbeat/base/files/reading.hpp"
+#include "heartbeat/base/service/clocks.hpp"
 #include "vmguard/proxmox/departure.hpp"
 #include "vmguard/proxmox/task.hpp"
 #include "vmguard/proxmox/user_tasks.hpp"

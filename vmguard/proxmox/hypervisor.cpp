@@ -1,8 +1,8 @@
 #include "vmguard/proxmox/hypervisor.hpp"
 
-#include "heartbeat/service/clocks.hpp"
-#include "heartbeat/service/failure.hpp"
-#include "heartbeat/service/shortage_watch.hpp"
+#include "heartbeat/base/service/clocks.hpp"
+#include "heartbeat/base/service/failure.hpp"
+#include "heartbeat/base/service/shortage_watch.hpp"
 #include "vmguard/evidence/disk_finder.hpp"
 #include "vmguard/lanes/storage_lanes.hpp"
 #include "vmguard/proxmox/arrivals.hpp"

@@ -1,6 +1,6 @@
 #include "vmguard/proxmox/lister.hpp"
 
-#include "heartbeat/service/clocks.hpp"
+#include "heartbeat/base/service/clocks.hpp"
 #include "vmguard/proxmox/config/assessment.hpp"
 #include "vmguard/proxmox/config/boot_setting.hpp"
 #include "vmguard/proxmox/config/corosync_timers.hpp"

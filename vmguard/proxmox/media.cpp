@@ -1,7 +1,7 @@
 #include "vmguard/proxmox/media.hpp"
 
-#include "heartbeat/files/reading.hpp"
-#include "heartbeat/service/clocks.hpp"
+#include "heartbeat/base/files/reading.hpp"
+#include "heartbeat/base/service/clocks.hpp"
 #include "vmguard/proxmox/config/assessment.hpp"
 #include "vmguard/proxmox/task.hpp"
 #include "vmguard/storage/presence.hpp"

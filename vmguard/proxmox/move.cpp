@@ -1,6 +1,6 @@
 #include "vmguard/proxmox/move.hpp"
 
-#include "heartbeat/service/clocks.hpp"
+#include "heartbeat/base/service/clocks.hpp"
 #include "vmguard/proxmox/config/assessment.hpp"
 #include "vmguard/proxmox/config/qm_output.hpp"
 #include "vmguard/proxmox/config/task_record.hpp"

@@ -1,6 +1,6 @@
 #include "vmguard/proxmox/node_maintenance.hpp"
 
-#include "heartbeat/files/reading.hpp"
+#include "heartbeat/base/files/reading.hpp"
 #include "vmguard/proxmox/config/node_request.hpp"
 #include "vmguard/proxmox/task.hpp"
 #include "vmguard/proxmox/task_log.hpp"

@@ -1,7 +1,7 @@
 #include "vmguard/proxmox/originals.hpp"
 
-#include "heartbeat/files/reading.hpp"
-#include "heartbeat/service/shortage_watch.hpp"
+#include "heartbeat/base/files/reading.hpp"
+#include "heartbeat/base/service/shortage_watch.hpp"
 #include "vmguard/proxmox/config/boot_setting.hpp"
 #include "vmguard/proxmox/config/protection.hpp"
 #include "vmguard/proxmox/context.hpp"

@@ -1,9 +1,9 @@
 #include "vmguard/proxmox/page_certificate.hpp"
 
 #include "heartbeat/base/descriptor.hpp"
+#include "heartbeat/base/files/reading.hpp"
+#include "heartbeat/base/service/clocks.hpp"
 #include "heartbeat/config/proxmox_page.hpp"
-#include "heartbeat/files/reading.hpp"
-#include "heartbeat/service/clocks.hpp"
 
 #include <cerrno>
 #include <chrono>

@@ -1,9 +1,9 @@
 #include "vmguard/proxmox/qemu.hpp"
 
+#include "heartbeat/base/service/clocks.hpp"
+#include "heartbeat/base/service/local_socket.hpp"
+#include "heartbeat/base/service/shortage_watch.hpp"
 #include "heartbeat/base/shortage.hpp"
-#include "heartbeat/service/clocks.hpp"
-#include "heartbeat/service/local_socket.hpp"
-#include "heartbeat/service/shortage_watch.hpp"
 #include "vmguard/domain/summary.hpp"
 #include "vmguard/proxmox/qmp_message.hpp"
 #include "vmguard/qemu/disk_queues.hpp"

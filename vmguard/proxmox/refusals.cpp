@@ -1,8 +1,8 @@
 #include "vmguard/proxmox/refusals.hpp"
 
+#include "heartbeat/base/files/own_file.hpp"
+#include "heartbeat/base/service/shortage_watch.hpp"
 #include "heartbeat/base/shortage.hpp"
-#include "heartbeat/files/own_file.hpp"
-#include "heartbeat/service/shortage_watch.hpp"
 #include "vmguard/domain/summary.hpp"
 #include "vmguard/proxmox/config/protection.hpp"
 #include "vmguard/proxmox/config/task_record.hpp"

@@ -1,7 +1,7 @@
 #include "vmguard/proxmox/removals.hpp"
 
-#include "heartbeat/files/reading.hpp"
-#include "heartbeat/service/clocks.hpp"
+#include "heartbeat/base/files/reading.hpp"
+#include "heartbeat/base/service/clocks.hpp"
 #include "vmguard/proxmox/config/protection.hpp"
 #include "vmguard/proxmox/originals.hpp"
 #include "vmguard/proxmox/refusals.hpp"

@@ -1,6 +1,6 @@
 #include "vmguard/proxmox/start.hpp"
 
-#include "heartbeat/service/clocks.hpp"
+#include "heartbeat/base/service/clocks.hpp"
 #include "vmguard/evidence/disk_finder.hpp"
 #include "vmguard/proxmox/config/assessment.hpp"
 #include "vmguard/proxmox/config/corosync_timers.hpp"

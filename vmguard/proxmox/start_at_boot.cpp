@@ -1,7 +1,7 @@
 #include "vmguard/proxmox/start_at_boot.hpp"
 
-#include "heartbeat/files/reading.hpp"
-#include "heartbeat/service/program_output.hpp"
+#include "heartbeat/base/files/reading.hpp"
+#include "heartbeat/base/service/program_output.hpp"
 #include "vmguard/proxmox/config/boot_setting.hpp"
 #include "vmguard/proxmox/config/startup.hpp"
 #include "vmguard/proxmox/originals.hpp"

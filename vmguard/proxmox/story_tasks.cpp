@@ -1,6 +1,6 @@
 #include "vmguard/proxmox/story_tasks.hpp"
 
-#include "heartbeat/service/clocks.hpp"
+#include "heartbeat/base/service/clocks.hpp"
 #include "heartbeat/wire/bytes/sanitize.hpp"
 #include "vmguard/proxmox/config/once_mark.hpp"
 #include "vmguard/proxmox/task_log.hpp"
@@ -78,7 +78,7 @@ void StoryTasks::look(const Context& context) {
     watch_events();
     if (boot_now() < next_look_ || !may_list_stories(context)) return;
     next_look_ = boot_now() + story_look_interval;
-    const reboot_reason::Wall now = std::chrono::system_clock::now();
+    const Wall now = std::chrono::system_clock::now();
     if (has_news_ && !read_new_events()) return;
     has_news_ = false;
     const std::set<std::string> known = std::exchange(listed_, {});

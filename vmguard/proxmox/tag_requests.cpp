@@ -1,8 +1,8 @@
 #include "vmguard/proxmox/tag_requests.hpp"
 
+#include "heartbeat/base/service/clocks.hpp"
 #include "heartbeat/config/files.hpp"
 #include "heartbeat/config/proxmox_table.hpp"
-#include "heartbeat/service/clocks.hpp"
 #include "vmguard/proxmox/config/protection.hpp"
 #include "vmguard/proxmox/task.hpp"
 #include "vmguard/proxmox/task_log.hpp"

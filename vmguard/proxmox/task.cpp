@@ -1,8 +1,8 @@
 #include "vmguard/proxmox/task.hpp"
 
+#include "heartbeat/base/service/clocks.hpp"
+#include "heartbeat/base/service/program_output.hpp"
 #include "heartbeat/base/shortage.hpp"
-#include "heartbeat/service/clocks.hpp"
-#include "heartbeat/service/program_output.hpp"
 #include "vmguard/proxmox/config/qm_output.hpp"
 #include "vmguard/proxmox/qemu.hpp"
 #include "vmguard/proxmox/refusals.hpp"

@@ -1,7 +1,7 @@
 #include "vmguard/proxmox/upkeep.hpp"
 
-#include "heartbeat/files/reading.hpp"
-#include "heartbeat/service/clocks.hpp"
+#include "heartbeat/base/files/reading.hpp"
+#include "heartbeat/base/service/clocks.hpp"
 #include "vmguard/domain/guest_names.hpp"
 #include "vmguard/proxmox/config/boot_setting.hpp"
 #include "vmguard/proxmox/config/protection.hpp"

@@ -1,9 +1,9 @@
 #include "vmguard/proxmox/user_tasks.hpp"
 
+#include "heartbeat/base/files/reading.hpp"
+#include "heartbeat/base/service/clocks.hpp"
+#include "heartbeat/base/service/shortage_watch.hpp"
 #include "heartbeat/base/shortage.hpp"
-#include "heartbeat/files/reading.hpp"
-#include "heartbeat/service/clocks.hpp"
-#include "heartbeat/service/shortage_watch.hpp"
 #include "vmguard/proxmox/qemu.hpp"
 #include "vmguard/proxmox/task.hpp"
 

@@ -1,6 +1,6 @@
 #include "vmguard/qemu/migration_stream.hpp"
 
-#include "heartbeat/files/other_process.hpp"
+#include "heartbeat/base/files/other_process.hpp"
 
 #include <fcntl.h>
 #include <filesystem>

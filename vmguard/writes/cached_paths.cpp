@@ -1,6 +1,6 @@
 #include "vmguard/writes/cached_paths.hpp"
 
-#include "heartbeat/files/own_file.hpp"
+#include "heartbeat/base/files/own_file.hpp"
 #include "vmguard/domain/extra_disks.hpp"
 
 #include <algorithm>

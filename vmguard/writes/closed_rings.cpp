@@ -1,6 +1,6 @@
 #include "vmguard/writes/closed_rings.hpp"
 
-#include "heartbeat/files/reading.hpp"
+#include "heartbeat/base/files/reading.hpp"
 
 #include <chrono>
 #include <cstdlib>

@@ -1,8 +1,8 @@
 #include "vmguard/writes/device_processes.hpp"
 
 #include "heartbeat/base/descriptor.hpp"
+#include "heartbeat/base/files/own_file.hpp"
 #include "heartbeat/base/shortage.hpp"
-#include "heartbeat/files/own_file.hpp"
 #include "vmguard/writes/drain.hpp"
 #include "vmguard/writes/unlocked_writes.hpp"
 

@@ -1,7 +1,7 @@
 #include "vmguard/writes/lent_locks.hpp"
 
 #include "heartbeat/base/descriptor.hpp"
-#include "heartbeat/files/other_process.hpp"
+#include "heartbeat/base/files/other_process.hpp"
 #include "vmguard/writes/image_locks.hpp"
 #include "vmguard/writes/open_disks.hpp"
 

@@ -1,7 +1,7 @@
 #include "vmguard/writes/open_disks.hpp"
 
+#include "heartbeat/base/files/own_file.hpp"
 #include "heartbeat/base/shortage.hpp"
-#include "heartbeat/files/own_file.hpp"
 #include "vmguard/writes/image_locks.hpp"
 #include "vmguard/writes/lent_locks.hpp"
 

@@ -1,6 +1,6 @@
 #include "heartbeat/api/client/client.hpp"
 
-#include "heartbeat/service/local_socket.hpp"
+#include "heartbeat/base/service/local_socket.hpp"
 #include "heartbeat/wire/local/reply_pieces.hpp"
 
 #include <cerrno>

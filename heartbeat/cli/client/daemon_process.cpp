@@ -1,8 +1,8 @@
 #include "heartbeat/cli/client/daemon_process.hpp"
 
 #include "heartbeat/base/descriptor.hpp"
+#include "heartbeat/base/service/program_output.hpp"
 #include "heartbeat/cli/client/conversation.hpp"
-#include "heartbeat/service/program_output.hpp"
 
 #include <array>
 #include <cerrno>

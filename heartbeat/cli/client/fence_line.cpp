@@ -1,6 +1,6 @@
 #include "heartbeat/cli/client/fence_line.hpp"
 
-#include "heartbeat/service/local_socket.hpp"
+#include "heartbeat/base/service/local_socket.hpp"
 
 #include <algorithm>
 #include <cerrno>

@@ -59,7 +59,7 @@ LastEvents last_events(const std::filesystem::path& run, Wall until, Wall now) {
     const Duration back = std::clamp<Duration>(now - until + before, Duration(0), wire::since_max);
     std::deque<std::string> lines;
     const auto done = each_event_since(*client, back, [&](const Json& event) {
-        const auto time = reboot_reason::parse_wall(text_of(event, "time"));
+        const auto time = parse_wall(text_of(event, "time"));
         if (!time || *time > until || *time < until - before || is_definition_part(event)) return;
         if (lines.size() == events_max) lines.pop_front();
         lines.push_back(told(event));

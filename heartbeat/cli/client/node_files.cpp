@@ -1,8 +1,8 @@
 #include "heartbeat/cli/client/node_files.hpp"
 
+#include "heartbeat/base/files/kept_copy.hpp"
+#include "heartbeat/base/files/reading.hpp"
 #include "heartbeat/config/files.hpp"
-#include "heartbeat/files/kept_copy.hpp"
-#include "heartbeat/files/reading.hpp"
 
 #include <fmt/format.h>
 

@@ -1,8 +1,8 @@
 // The files that make this host a node: what is there, writing them, and taking them away.
 #pragma once
 
+#include "heartbeat/base/files/whole_file.hpp"
 #include "heartbeat/cli/arguments/placed_address.hpp"
-#include "heartbeat/files/whole_file.hpp"
 #include "heartbeat/wire/local/control.hpp"
 
 #include <tl/expected.hpp>

@@ -1,8 +1,8 @@
 #include "heartbeat/cli/commands/bmc_port.hpp"
 
 #include "heartbeat/api/client/client.hpp"
+#include "heartbeat/base/service/program_output.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
-#include "heartbeat/service/program_output.hpp"
 
 #include <fmt/format.h>
 

@@ -2,14 +2,14 @@
 //
 // Only the sources listed here go into it. The files with secrets are read only to remove their
 // values from the rest.
+#include "heartbeat/base/files/reading.hpp"
+#include "heartbeat/base/service/program_output.hpp"
 #include "heartbeat/cli/client/becoming_member.hpp"
 #include "heartbeat/cli/client/conversation.hpp"
 #include "heartbeat/cli/commands/life.hpp"
 #include "heartbeat/cli/text/redaction.hpp"
 #include "heartbeat/config/files.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
-#include "heartbeat/files/reading.hpp"
-#include "heartbeat/service/program_output.hpp"
 
 #include <fmt/chrono.h>
 #include <fmt/format.h>

@@ -1,5 +1,6 @@
 #include "heartbeat/cli/commands/ceph_host.hpp"
 
+#include "heartbeat/base/files/reading.hpp"
 #include "heartbeat/base/saved_text.hpp"
 #include "heartbeat/cli/client/agreed_config.hpp"
 #include "heartbeat/cli/text/ceph_checks.hpp"
@@ -7,7 +8,6 @@
 #include "heartbeat/config/ceph_device.hpp"
 #include "heartbeat/config/files.hpp"
 #include "heartbeat/core/cluster/fence_planning.hpp"
-#include "heartbeat/files/reading.hpp"
 #include "vmguard/ceph/asking.hpp"
 
 #include <filesystem>

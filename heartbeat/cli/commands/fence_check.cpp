@@ -1,10 +1,10 @@
 #include "heartbeat/cli/commands/fence_check.hpp"
 
 #include "heartbeat/base/descriptor.hpp"
+#include "heartbeat/base/service/program_output.hpp"
 #include "heartbeat/cli/client/permissions.hpp"
 #include "heartbeat/config/fence_objections.hpp"
 #include "heartbeat/core/cluster/fence_planning.hpp"
-#include "heartbeat/service/program_output.hpp"
 #include "heartbeat/wire/local/fence_check.hpp"
 
 #include <fmt/format.h>

@@ -2,14 +2,14 @@
 //
 // STATE/join-seed is durable before the first request. The token then belongs to that seed, so an
 // interrupted command can ask again, and no other machine can.
+#include "heartbeat/base/files/reading.hpp"
+#include "heartbeat/base/service/clocks.hpp"
 #include "heartbeat/cli/client/becoming_member.hpp"
 #include "heartbeat/cli/client/conversation.hpp"
 #include "heartbeat/cli/client/waiting.hpp"
 #include "heartbeat/cli/commands/life.hpp"
 #include "heartbeat/config/files.hpp"
-#include "heartbeat/files/reading.hpp"
 #include "heartbeat/paths/socket_path.hpp"
-#include "heartbeat/service/clocks.hpp"
 #include "heartbeat/wire/bus/agreed_keys.hpp"
 #include "heartbeat/wire/bus/key_exchange.hpp"
 #include "heartbeat/wire/bytes/binary_text.hpp"

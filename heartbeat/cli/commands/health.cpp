@@ -40,10 +40,9 @@ wire::Exit list_health(const Command& command) {
     if (seen.error().exit != wire::Exit::failed) return refused(seen.error());
     if (const auto bare = no_node_here(command)) return refused(*bare);
     const std::string node = traces(folders(command)).node;
-    print_health_list(
-        command, health::assess_silence(node.empty() ? "this node" : node,
-                                        reboot_reason::wall_phrase(wall_now()), seen.error().error)
-                     .list);
+    print_health_list(command, health::assess_silence(node.empty() ? "this node" : node,
+                                                      wall_phrase(wall_now()), seen.error().error)
+                                   .list);
     return wire::Exit::failed;
 }
 
@@ -137,8 +136,7 @@ wire::Exit begin_mute(const Command& command, const health::Survey& seen, Findin
                        "end one with `inquest health unmute`");
     mute.length_seconds =
         static_cast<std::uint32_t>(command.health.length / std::chrono::seconds(1));
-    const std::string until =
-        reboot_reason::wall_phrase(wall_now() + std::chrono::seconds(mute.length_seconds));
+    const std::string until = wall_phrase(wall_now() + std::chrono::seconds(mute.length_seconds));
     if (const Or<Agreed> agreed = agree(command, mute, what, waiting); !agreed)
         return refused(agreed.error());
     print(command.json ? line({{"changed", true}, {"until", until}}) + "\n"

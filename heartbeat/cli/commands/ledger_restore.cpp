@@ -12,6 +12,7 @@
 //   5. inquestd starts, makes ledger.db, and removes STATE/begin and STATE/restore
 //   6. the checks are shown, as after `init`
 #include "heartbeat/api/status.hpp"
+#include "heartbeat/base/files/kept_copy.hpp"
 #include "heartbeat/cli/client/becoming_member.hpp"
 #include "heartbeat/cli/client/confirming.hpp"
 #include "heartbeat/cli/client/conversation.hpp"
@@ -22,7 +23,6 @@
 #include "heartbeat/config/agreed.hpp"
 #include "heartbeat/config/files.hpp"
 #include "heartbeat/core/cluster/cluster_rules.hpp"
-#include "heartbeat/files/kept_copy.hpp"
 #include "heartbeat/wire/bus/agreed_keys.hpp"
 #include "heartbeat/wire/bytes/binary_text.hpp"
 

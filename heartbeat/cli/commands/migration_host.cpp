@@ -2,11 +2,11 @@
 
 #include "heartbeat/api/paths.hpp"
 #include "heartbeat/api/vms.hpp"
+#include "heartbeat/base/service/program_output.hpp"
 #include "heartbeat/cli/client/asking.hpp"
 #include "heartbeat/cli/text/reply.hpp"
 #include "heartbeat/config/migration_reader.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
-#include "heartbeat/service/program_output.hpp"
 #include "heartbeat/wire/local/migration_path.hpp"
 #include "vmguard/proxmox/config/survey.hpp"
 

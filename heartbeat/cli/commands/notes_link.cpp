@@ -1,6 +1,6 @@
 #include "heartbeat/cli/commands/notes_link.hpp"
 
-#include "heartbeat/service/program_output.hpp"
+#include "heartbeat/base/service/program_output.hpp"
 
 #include <chrono>
 

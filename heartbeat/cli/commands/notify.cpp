@@ -1,5 +1,7 @@
 #include "heartbeat/cli/commands/notify.hpp"
 
+#include "heartbeat/base/files/own_file.hpp"
+#include "heartbeat/base/service/local_socket.hpp"
 #include "heartbeat/cli/client/agreed_config.hpp"
 #include "heartbeat/cli/client/agreeing.hpp"
 #include "heartbeat/cli/client/catching_up.hpp"
@@ -12,8 +14,6 @@
 #include "heartbeat/config/files.hpp"
 #include "heartbeat/config/program_file.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
-#include "heartbeat/files/own_file.hpp"
-#include "heartbeat/service/local_socket.hpp"
 #include "heartbeat/wire/local/fence_line.hpp"
 
 #include <fmt/format.h>
@@ -221,7 +221,7 @@ std::string test_alert(const config::HostConfig& host) {
                                           {"INQUEST_PEER", node},
                                           {"INQUEST_REASON", "this is a test"},
                                           {"INQUEST_TEXT", "a test by `inquest notify test`"},
-                                          {"INQUEST_TIME", reboot_reason::wall_text(wall_now())},
+                                          {"INQUEST_TIME", wall_text(wall_now())},
                                           {"INQUEST_TO", ""}},
                           .timeout = std::chrono::seconds(10)}));
 }

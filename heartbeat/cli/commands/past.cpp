@@ -1,6 +1,7 @@
 #include "heartbeat/cli/commands/past.hpp"
 
 #include "heartbeat/api/vms.hpp"
+#include "heartbeat/base/files/reading.hpp"
 #include "heartbeat/cli/client/asking.hpp"
 #include "heartbeat/cli/client/conversation.hpp"
 #include "heartbeat/cli/client/event_reading.hpp"
@@ -9,7 +10,6 @@
 #include "heartbeat/cli/text/past_text.hpp"
 #include "heartbeat/cli/text/vm_text.hpp"
 #include "heartbeat/config/files.hpp"
-#include "heartbeat/files/reading.hpp"
 #include "heartbeat/incidents/timeline.hpp"
 
 #include <algorithm>

@@ -1,10 +1,10 @@
 #include "heartbeat/cli/commands/proxmox_host.hpp"
 
+#include "heartbeat/base/files/reading.hpp"
+#include "heartbeat/base/service/program_output.hpp"
 #include "heartbeat/cli/client/conversation.hpp"
 #include "heartbeat/cli/text/reply.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
-#include "heartbeat/files/reading.hpp"
-#include "heartbeat/service/program_output.hpp"
 #include "vmguard/domain/summary.hpp"
 #include "vmguard/proxmox/config/survey.hpp"
 #include "vmguard/proxmox/config/task_record.hpp"

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "heartbeat/api/check.hpp"
-#include "heartbeat/service/program_output.hpp"
+#include "heartbeat/base/service/program_output.hpp"
 
 #include <string>
 #include <vector>

@@ -1,6 +1,7 @@
 // inquest arm, disarm, maintenance: one word that all agree on.
 #include "heartbeat/api/status.hpp"
 #include "heartbeat/api/vms.hpp"
+#include "heartbeat/base/files/own_file.hpp"
 #include "heartbeat/cli/client/agreed_config.hpp"
 #include "heartbeat/cli/client/agreeing.hpp"
 #include "heartbeat/cli/client/asking.hpp"
@@ -19,7 +20,6 @@
 #include "heartbeat/cli/text/status_text.hpp"
 #include "heartbeat/config/files.hpp"
 #include "heartbeat/core/cluster/contradiction_rules.hpp"
-#include "heartbeat/files/own_file.hpp"
 
 #include <fmt/format.h>
 

@@ -4,6 +4,7 @@
 // records that this command, and not the administrator, began the maintenance mode.
 #include "heartbeat/api/status.hpp"
 #include "heartbeat/api/vms.hpp"
+#include "heartbeat/base/service/program_output.hpp"
 #include "heartbeat/cli/client/agreeing.hpp"
 #include "heartbeat/cli/client/asking.hpp"
 #include "heartbeat/cli/client/becoming_member.hpp"
@@ -15,7 +16,6 @@
 #include "heartbeat/cli/commands/vm_drain.hpp"
 #include "heartbeat/cli/text/versions.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
-#include "heartbeat/service/program_output.hpp"
 
 #include <fmt/format.h>
 

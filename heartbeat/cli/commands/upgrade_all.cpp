@@ -1,6 +1,7 @@
 #include "heartbeat/cli/commands/upgrade_all.hpp"
 
 #include "heartbeat/api/vms.hpp"
+#include "heartbeat/base/files/reading.hpp"
 #include "heartbeat/cli/client/asking.hpp"
 #include "heartbeat/cli/client/confirming.hpp"
 #include "heartbeat/cli/client/waiting.hpp"
@@ -10,7 +11,6 @@
 #include "heartbeat/cli/text/versions.hpp"
 #include "heartbeat/cli/text/vm_text.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
-#include "heartbeat/files/reading.hpp"
 #include "vmguard/proxmox/config/guest_kind.hpp"
 
 #include <fmt/format.h>

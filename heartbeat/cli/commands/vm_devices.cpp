@@ -1,8 +1,8 @@
 #include "heartbeat/cli/commands/vm_devices.hpp"
 
+#include "heartbeat/base/service/program_output.hpp"
 #include "heartbeat/cli/client/confirming.hpp"
 #include "heartbeat/cli/client/conversation.hpp"
-#include "heartbeat/service/program_output.hpp"
 #include "vmguard/proxmox/config/survey.hpp"
 
 #include <chrono>

@@ -1,11 +1,11 @@
 #include "heartbeat/cli/commands/watchdog_checks.hpp"
 
+#include "heartbeat/base/files/reading.hpp"
+#include "heartbeat/base/service/program_output.hpp"
 #include "heartbeat/cli/text/reply.hpp"
 #include "heartbeat/config/files.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
-#include "heartbeat/files/reading.hpp"
 #include "heartbeat/reboot_reason/boot_id.hpp"
-#include "heartbeat/service/program_output.hpp"
 #include "heartbeat/watchdog/board.hpp"
 #include "heartbeat/watchdog/device.hpp"
 #include "heartbeat/watchdog/measurement.hpp"

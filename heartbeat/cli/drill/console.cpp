@@ -1,10 +1,10 @@
 #include "heartbeat/cli/drill/console.hpp"
 
+#include "heartbeat/base/service/program_output.hpp"
 #include "heartbeat/cli/client/conversation.hpp"
 #include "heartbeat/cli/drill/report.hpp"
 #include "heartbeat/cli/text/screen.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
-#include "heartbeat/service/program_output.hpp"
 
 #include <algorithm>
 #include <cerrno>

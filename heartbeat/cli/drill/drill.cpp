@@ -1,11 +1,11 @@
 #include "heartbeat/cli/drill/drill.hpp"
 
 #include "heartbeat/base/error.hpp"
+#include "heartbeat/base/files/whole_file.hpp"
+#include "heartbeat/base/wall/wall.hpp"
 #include "heartbeat/cli/client/asking.hpp"
 #include "heartbeat/cli/client/event_reading.hpp"
 #include "heartbeat/cli/drill/steps.hpp"
-#include "heartbeat/files/whole_file.hpp"
-#include "heartbeat/reboot_reason/wall.hpp"
 
 #include <fmt/format.h>
 
@@ -125,7 +125,7 @@ wire::Exit run_drill(const Command& command) {
     const auto host = config::read_folder(command.etc);
     if (!host)
         return refused(what, "the configuration cannot be read", "see `inquest config check`");
-    DrillReport report{first->cluster, first->self, reboot_reason::wall_phrase(wall_now())};
+    DrillReport report{first->cluster, first->self, wall_phrase(wall_now())};
     const std::string file = report_file(command, report);
     std::error_code ignored;
     if (std::filesystem::exists(file, ignored))

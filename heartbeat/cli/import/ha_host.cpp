@@ -1,6 +1,6 @@
 #include "heartbeat/cli/import/ha_host.hpp"
 
-#include "heartbeat/files/reading.hpp"
+#include "heartbeat/base/files/reading.hpp"
 #include "vmguard/domain/summary.hpp"
 #include "vmguard/proxmox/config/container_group.hpp"
 #include "vmguard/proxmox/config/protection.hpp"

@@ -2,13 +2,13 @@
 
 #include "heartbeat/api/status.hpp"
 #include "heartbeat/api/vms.hpp"
+#include "heartbeat/base/service/program_output.hpp"
 #include "heartbeat/cli/client/agreeing.hpp"
 #include "heartbeat/cli/client/asking.hpp"
 #include "heartbeat/cli/client/catching_up.hpp"
 #include "heartbeat/cli/commands/bmc_loss.hpp"
 #include "heartbeat/cli/remote/remote.hpp"
 #include "heartbeat/config/files.hpp"
-#include "heartbeat/service/program_output.hpp"
 
 #include <algorithm>
 #include <cerrno>

@@ -1,5 +1,7 @@
 // `inquest import pacemaker`: reads the sources, and writes a new folder. It changes neither
 // cluster.
+#include "heartbeat/base/files/reading.hpp"
+#include "heartbeat/base/service/program_output.hpp"
 #include "heartbeat/cli/client/agreed_config.hpp"
 #include "heartbeat/cli/client/asking.hpp"
 #include "heartbeat/cli/client/node_files.hpp"
@@ -10,8 +12,6 @@
 #include "heartbeat/cli/vm_file/checks.hpp"
 #include "heartbeat/config/address.hpp"
 #include "heartbeat/config/reader.hpp"
-#include "heartbeat/files/reading.hpp"
-#include "heartbeat/service/program_output.hpp"
 
 #include <fmt/format.h>
 

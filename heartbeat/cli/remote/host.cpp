@@ -1,7 +1,7 @@
 #include "heartbeat/cli/remote/host.hpp"
 
+#include "heartbeat/base/files/reading.hpp"
 #include "heartbeat/cli/text/reply.hpp"
-#include "heartbeat/files/reading.hpp"
 
 #include <algorithm>
 #include <strings.h>

@@ -2,8 +2,8 @@
 #pragma once
 
 #include "heartbeat/base/result.hpp"
+#include "heartbeat/base/service/program_output.hpp"
 #include "heartbeat/cli/remote/remote.hpp"
-#include "heartbeat/service/program_output.hpp"
 
 namespace inquest::cli::remote {
 

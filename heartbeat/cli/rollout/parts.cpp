@@ -1,5 +1,7 @@
 #include "heartbeat/cli/rollout/parts.hpp"
 
+#include "heartbeat/base/files/reading.hpp"
+#include "heartbeat/base/files/try_lock.hpp"
 #include "heartbeat/cli/client/becoming_member.hpp"
 #include "heartbeat/cli/client/daemon_process.hpp"
 #include "heartbeat/cli/client/terminal.hpp"
@@ -15,8 +17,6 @@
 #include "heartbeat/cli/text/forecast_text.hpp"
 #include "heartbeat/config/power_off_time.hpp"
 #include "heartbeat/core/cluster/token_rules.hpp"
-#include "heartbeat/files/reading.hpp"
-#include "heartbeat/files/try_lock.hpp"
 #include "heartbeat/health/host/asking.hpp"
 
 #include <algorithm>

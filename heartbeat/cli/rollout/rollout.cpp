@@ -1,5 +1,6 @@
 #include "heartbeat/cli/rollout/rollout.hpp"
 
+#include "heartbeat/base/files/own_file.hpp"
 #include "heartbeat/cli/client/becoming_member.hpp"
 #include "heartbeat/cli/rollout/apply.hpp"
 #include "heartbeat/cli/rollout/discovery.hpp"
@@ -7,7 +8,6 @@
 #include "heartbeat/cli/rollout/parts.hpp"
 #include "heartbeat/cli/rollout/questions.hpp"
 #include "heartbeat/cli/setup/steps.hpp"
-#include "heartbeat/files/own_file.hpp"
 
 #include <fmt/format.h>
 

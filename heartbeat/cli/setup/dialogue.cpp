@@ -1,11 +1,11 @@
 #include "heartbeat/cli/setup/dialogue.hpp"
 
+#include "heartbeat/base/files/reading.hpp"
 #include "heartbeat/cli/client/confirming.hpp"
 #include "heartbeat/cli/client/conversation.hpp"
 #include "heartbeat/cli/client/hidden_input.hpp"
 #include "heartbeat/cli/text/screen.hpp"
 #include "heartbeat/config/defaults.hpp"
-#include "heartbeat/files/reading.hpp"
 #include "heartbeat/wire/bus/join_token.hpp"
 
 #include <fmt/format.h>

@@ -1,7 +1,7 @@
 #include "heartbeat/cli/setup/hardware.hpp"
 
+#include "heartbeat/base/service/program_output.hpp"
 #include "heartbeat/cli/setup/dialogue.hpp"
-#include "heartbeat/service/program_output.hpp"
 #include "netmon/rtnetlink.hpp"
 
 #include <filesystem>

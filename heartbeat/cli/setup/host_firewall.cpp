@@ -1,7 +1,7 @@
 #include "heartbeat/cli/setup/host_firewall.hpp"
 
+#include "heartbeat/base/service/program_output.hpp"
 #include "heartbeat/cli/text/reply.hpp"
-#include "heartbeat/service/program_output.hpp"
 
 #include <fmt/format.h>
 

@@ -1,11 +1,11 @@
 #include "heartbeat/cli/setup/session.hpp"
 
+#include "heartbeat/base/files/own_file.hpp"
 #include "heartbeat/cli/client/agreeing.hpp"
 #include "heartbeat/cli/client/becoming_member.hpp"
 #include "heartbeat/cli/client/daemon_process.hpp"
 #include "heartbeat/config/files.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
-#include "heartbeat/files/own_file.hpp"
 
 namespace inquest::cli::setup {
 

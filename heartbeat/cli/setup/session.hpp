@@ -3,9 +3,9 @@
 
 #include "heartbeat/api/status.hpp"
 #include "heartbeat/api/vms.hpp"
+#include "heartbeat/base/files/whole_file.hpp"
 #include "heartbeat/cli/client/agreed_config.hpp"
 #include "heartbeat/cli/setup/dialogue.hpp"
-#include "heartbeat/files/whole_file.hpp"
 
 #include <filesystem>
 #include <string>

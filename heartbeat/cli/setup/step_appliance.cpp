@@ -1,12 +1,12 @@
 // Writes the host name and the network of the witness appliance, for systemd-networkd.
 // On every other host the wizard leaves both alone.
+#include "heartbeat/base/files/reading.hpp"
+#include "heartbeat/base/service/program_output.hpp"
 #include "heartbeat/cli/client/waiting.hpp"
 #include "heartbeat/cli/setup/hardware.hpp"
 #include "heartbeat/cli/setup/steps.hpp"
 #include "heartbeat/config/here.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
-#include "heartbeat/files/reading.hpp"
-#include "heartbeat/service/program_output.hpp"
 
 #include <fmt/format.h>
 

@@ -1,5 +1,6 @@
 // Lists what the cluster lacks for a failover, arms it, and guards the first VMs.
 #include "heartbeat/api/status.hpp"
+#include "heartbeat/base/service/program_output.hpp"
 #include "heartbeat/cli/client/terminal.hpp"
 #include "heartbeat/cli/client/waiting.hpp"
 #include "heartbeat/cli/commands/bmc_loss.hpp"
@@ -15,7 +16,6 @@
 #include "heartbeat/core/cluster/token_rules.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
 #include "heartbeat/health/host/asking.hpp"
-#include "heartbeat/service/program_output.hpp"
 #include "heartbeat/wire/local/fence_line.hpp"
 
 #include <algorithm>

@@ -1,4 +1,5 @@
 // Makes this node's BMC a fence device, and tests the BMCs. It only asks for the power state.
+#include "heartbeat/base/files/own_file.hpp"
 #include "heartbeat/cli/commands/bmc_port.hpp"
 #include "heartbeat/cli/setup/bmc_login.hpp"
 #include "heartbeat/cli/setup/fence_passwords.hpp"
@@ -9,7 +10,6 @@
 #include "heartbeat/core/cluster/fence_planning.hpp"
 #include "heartbeat/core/cluster/fence_rules.hpp"
 #include "heartbeat/core/settings/fence_text.hpp"
-#include "heartbeat/files/own_file.hpp"
 
 #include <tl/expected.hpp>
 

@@ -1,5 +1,6 @@
 // Offers rules for the firewall. Without them it passes only the answers to this node's own
 // datagrams, and drops panic messages and the keeper's heartbeats.
+#include "heartbeat/base/service/program_output.hpp"
 #include "heartbeat/cli/client/conversation.hpp"
 #include "heartbeat/cli/setup/host_firewall.hpp"
 #include "heartbeat/cli/setup/node_facts.hpp"
@@ -10,7 +11,6 @@
 #include "heartbeat/config/migration_reader.hpp"
 #include "heartbeat/config/netconsole_reader.hpp"
 #include "heartbeat/config/proxmox_page.hpp"
-#include "heartbeat/service/program_output.hpp"
 #include "vmguard/proxmox/config/survey.hpp"
 
 #include <fmt/format.h>

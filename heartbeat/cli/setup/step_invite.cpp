@@ -1,11 +1,11 @@
 // Invites further nodes, and hands out their tokens.
+#include "heartbeat/base/files/reading.hpp"
 #include "heartbeat/cli/client/node_files.hpp"
 #include "heartbeat/cli/setup/path_proposals.hpp"
 #include "heartbeat/cli/setup/proxmox_hints.hpp"
 #include "heartbeat/cli/setup/shared_choices.hpp"
 #include "heartbeat/cli/setup/steps.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
-#include "heartbeat/files/reading.hpp"
 #include "heartbeat/wire/bus/token_note.hpp"
 
 #include <algorithm>

@@ -1,10 +1,10 @@
 // Reads a token, and joins with it.
+#include "heartbeat/base/files/reading.hpp"
 #include "heartbeat/cli/client/becoming_member.hpp"
 #include "heartbeat/cli/commands/life.hpp"
 #include "heartbeat/cli/setup/hardware.hpp"
 #include "heartbeat/cli/setup/shared_choices.hpp"
 #include "heartbeat/cli/setup/steps.hpp"
-#include "heartbeat/files/reading.hpp"
 #include "heartbeat/wire/bus/token_note.hpp"
 
 #include <string>

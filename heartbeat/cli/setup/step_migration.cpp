@@ -1,8 +1,8 @@
 // Sets up TLS between the libvirt daemons, unless the administrator has a way already.
+#include "heartbeat/base/service/program_output.hpp"
 #include "heartbeat/cli/client/waiting.hpp"
 #include "heartbeat/cli/commands/migration_host.hpp"
 #include "heartbeat/cli/setup/steps.hpp"
-#include "heartbeat/service/program_output.hpp"
 
 #include <chrono>
 #include <string>

@@ -1,9 +1,9 @@
 #include "heartbeat/cli/setup/step_page.hpp"
 
+#include "heartbeat/base/service/program_output.hpp"
 #include "heartbeat/cli/commands/notes_link.hpp"
 #include "heartbeat/cli/setup/steps.hpp"
 #include "heartbeat/config/proxmox_page.hpp"
-#include "heartbeat/service/program_output.hpp"
 #include "vmguard/proxmox/config/survey.hpp"
 
 #include <fmt/format.h>

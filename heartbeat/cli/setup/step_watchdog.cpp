@@ -1,4 +1,5 @@
 // Chooses the timings of a new cluster, and this node's watchdog.
+#include "heartbeat/base/service/program_output.hpp"
 #include "heartbeat/cli/client/becoming_member.hpp"
 #include "heartbeat/cli/client/daemon_process.hpp"
 #include "heartbeat/cli/setup/hardware.hpp"
@@ -9,7 +10,6 @@
 #include "heartbeat/config/agreed.hpp"
 #include "heartbeat/config/files.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
-#include "heartbeat/service/program_output.hpp"
 #include "heartbeat/watchdog/trust.hpp"
 
 #include <algorithm>

@@ -1,10 +1,10 @@
 #include "heartbeat/cli/setup/watchdog_choice.hpp"
 
+#include "heartbeat/base/service/program_output.hpp"
 #include "heartbeat/cli/setup/node_facts.hpp"
 #include "heartbeat/cli/setup/session.hpp"
 #include "heartbeat/config/mux_times.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
-#include "heartbeat/service/program_output.hpp"
 #include "heartbeat/watchdog/board.hpp"
 #include "heartbeat/watchdog/drivers.hpp"
 #include "heartbeat/watchdog/listing.hpp"

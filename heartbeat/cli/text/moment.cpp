@@ -18,14 +18,14 @@ std::optional<Duration> length_of(std::string_view written) {
 }  // namespace
 
 std::optional<Duration> elapsed(std::string_view earlier, std::string_view later) {
-    const auto begin = reboot_reason::parse_wall(earlier);
-    const auto end = reboot_reason::parse_wall(later);
+    const auto begin = parse_wall(earlier);
+    const auto end = parse_wall(later);
     if (!begin || !end || *end < *begin) return std::nullopt;
     return *end - *begin;
 }
 
 tl::expected<Duration, std::string> parse_since(std::string_view written, Wall now) {
-    if (const auto moment = reboot_reason::parse_wall(written)) {
+    if (const auto moment = parse_wall(written)) {
         if (*moment > now) return tl::unexpected(std::string("is in the future"));
         return now - *moment;
     }

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "heartbeat/base/time.hpp"
-#include "heartbeat/reboot_reason/wall.hpp"
+#include "heartbeat/base/wall/wall.hpp"
 
 #include <tl/expected.hpp>
 
@@ -12,9 +12,7 @@
 
 namespace inquest::cli {
 
-using reboot_reason::Wall;
-
-/// From `earlier` to `later`, both as reboot_reason::parse_wall reads them; nothing where one is
+/// From `earlier` to `later`, both as parse_wall reads them; nothing where one is
 /// unreadable or they are in the wrong order.
 std::optional<Duration> elapsed(std::string_view earlier, std::string_view later);
 

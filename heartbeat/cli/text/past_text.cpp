@@ -14,8 +14,6 @@ namespace {
 
 using incidents::Past;
 using incidents::Silence;
-using reboot_reason::Wall;
-using reboot_reason::wall_phrase;
 
 /// "99.98 %", never rounded up to a hundred.
 std::string percent(double share, int decimals = 2) {
@@ -177,8 +175,8 @@ std::string report_json(const Past& past, std::optional<Duration> limit) {
     const auto ms = [](Duration length) {
         return std::chrono::duration_cast<std::chrono::milliseconds>(length).count();
     };
-    Json json{{"begin", reboot_reason::wall_text(past.begin)},
-              {"end", reboot_reason::wall_text(past.end)},
+    Json json{{"begin", wall_text(past.begin)},
+              {"end", wall_text(past.end)},
               {"incidents", past.incidents.size()},
               {"condemn_after_ms", limit ? Json(ms(*limit)) : Json(nullptr)},
               {"would_have_failed_over", Json::array()},
@@ -188,10 +186,8 @@ std::string report_json(const Past& past, std::optional<Duration> limit) {
               {"vms", Json::array()},
               {"rejoined", Json::array()},
               {"unmeasured", Json::array()}};
-    for (const Wall time : past.unmeasured)
-        json["unmeasured"].push_back(reboot_reason::wall_text(time));
-    for (const Wall time : past.rejoined)
-        json["rejoined"].push_back(reboot_reason::wall_text(time));
+    for (const Wall time : past.unmeasured) json["unmeasured"].push_back(wall_text(time));
+    for (const Wall time : past.rejoined) json["rejoined"].push_back(wall_text(time));
     for (const incidents::VmAvailability& one : past.vms) {
         Json causes = Json::array();
         for (const auto& [cause, loss] : one.causes)
@@ -206,11 +202,10 @@ std::string report_json(const Past& past, std::optional<Duration> limit) {
                                {"causes", causes}});
     }
     for (const incidents::Event& event : past.failovers)
-        json["would_have_failed_over"].push_back({{"time", reboot_reason::wall_text(event.time)},
-                                                  {"node", event.peer},
-                                                  {"reason", event.reason}});
+        json["would_have_failed_over"].push_back(
+            {{"time", wall_text(event.time)}, {"node", event.peer}, {"reason", event.reason}});
     for (const Silence& silence : past.closest)
-        json["closest"].push_back({{"time", reboot_reason::wall_text(silence.begin)},
+        json["closest"].push_back({{"time", wall_text(silence.begin)},
                                    {"node", silence.peer},
                                    {"silence_ms", ms(silence.length(past.end))}});
     for (const incidents::Availability& one : past.paths)

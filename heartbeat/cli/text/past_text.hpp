@@ -15,7 +15,7 @@ std::string incidents_text(const Screen& screen, const std::vector<incidents::In
 
 /// Its headline, and a row for each downtime.
 std::string incident_head(const Screen& screen, const incidents::Incident& incident,
-                          const api::Vms& guarded, reboot_reason::Wall now);
+                          const api::Vms& guarded, Wall now);
 
 /// `condemn_after` is the silence that an armed cluster bears; nothing: it is not known.
 std::string report_text(const Screen& screen, const incidents::Past& past,

@@ -1,7 +1,7 @@
 #include "heartbeat/daemon/clients/bmc_identities.hpp"
 
+#include "heartbeat/base/service/clocks.hpp"
 #include "heartbeat/core/settings/ipmi_agent.hpp"
-#include "heartbeat/service/clocks.hpp"
 #include "heartbeat/wire/local/fence_identity.hpp"
 
 #include <algorithm>

@@ -1,11 +1,11 @@
 #include "heartbeat/daemon/clients/fencing.hpp"
 
 #include "heartbeat/base/descriptor.hpp"
+#include "heartbeat/base/service/clocks.hpp"
+#include "heartbeat/base/service/local_socket.hpp"
 #include "heartbeat/config/fence_objections.hpp"
 #include "heartbeat/core/cluster/fence_planning.hpp"
 #include "heartbeat/core/cluster/power_on_rules.hpp"
-#include "heartbeat/service/clocks.hpp"
-#include "heartbeat/service/local_socket.hpp"
 #include "heartbeat/wire/bus/released_sentences.hpp"
 #include "heartbeat/wire/local/fence_identity.hpp"
 

@@ -1,7 +1,7 @@
 #include "heartbeat/daemon/clients/guard_client.hpp"
 
+#include "heartbeat/base/service/clocks.hpp"
 #include "heartbeat/core/settings/duration_text.hpp"
-#include "heartbeat/service/clocks.hpp"
 
 #include <fmt/format.h>
 

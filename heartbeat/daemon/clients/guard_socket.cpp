@@ -1,6 +1,6 @@
 #include "heartbeat/daemon/clients/guard_socket.hpp"
 
-#include "heartbeat/service/local_socket.hpp"
+#include "heartbeat/base/service/local_socket.hpp"
 
 #include <fmt/format.h>
 

@@ -5,7 +5,7 @@
 // DesiredState replaces it.
 #pragma once
 
-#include "heartbeat/service/acceptor.hpp"
+#include "heartbeat/base/service/acceptor.hpp"
 #include "heartbeat/wire/local/guard_line.hpp"
 #include "heartbeat/wire/local/guard_packets.hpp"
 

@@ -1,8 +1,8 @@
 #include "heartbeat/daemon/clients/storage_devices.hpp"
 
+#include "heartbeat/base/files/own_file.hpp"
+#include "heartbeat/base/service/clocks.hpp"
 #include "heartbeat/core/cluster/removed_machine_rules.hpp"
-#include "heartbeat/files/own_file.hpp"
-#include "heartbeat/service/clocks.hpp"
 
 #include <fmt/format.h>
 

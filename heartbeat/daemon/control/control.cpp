@@ -1,7 +1,7 @@
 #include "heartbeat/daemon/control/control.hpp"
 
-#include "heartbeat/service/clocks.hpp"
-#include "heartbeat/service/fair_share.hpp"
+#include "heartbeat/base/service/clocks.hpp"
+#include "heartbeat/base/service/fair_share.hpp"
 #include "heartbeat/wire/local/reply_pieces.hpp"
 
 #include <boost/asio/posix/stream_descriptor.hpp>

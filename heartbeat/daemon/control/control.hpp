@@ -10,10 +10,10 @@
 // thread that never sleeps, and any user could otherwise keep this one busy.
 #pragma once
 
+#include "heartbeat/base/service/acceptor.hpp"
+#include "heartbeat/base/service/local_socket.hpp"
 #include "heartbeat/daemon/events/event_log_thread.hpp"
 #include "heartbeat/daemon/host/reply.hpp"
-#include "heartbeat/service/acceptor.hpp"
-#include "heartbeat/service/local_socket.hpp"
 #include "heartbeat/wire/local/control.hpp"
 
 #include <boost/asio/io_context.hpp>
@@ -45,7 +45,7 @@ class Control {
         /// Asks for events; they come through page(). False: not now.
         std::function<bool(const Question&)> query_event_log;
         /// The wall-clock time that long ago.
-        std::function<reboot_reason::Wall(Duration)> wall_before;
+        std::function<Wall(Duration)> wall_before;
         /// Is there time for an answer before the next beat is due?
         std::function<bool()> has_time;
     };

@@ -1,12 +1,12 @@
 #include "heartbeat/daemon/control/finding_exchange.hpp"
 
+#include "heartbeat/base/wall/wall.hpp"
 #include "heartbeat/daemon/control/paths_reply.hpp"
 #include "heartbeat/daemon/control/status_reply.hpp"
 #include "heartbeat/daemon/control/vm_replies.hpp"
 #include "heartbeat/health/assess.hpp"
 #include "heartbeat/health/host/machine.hpp"
 #include "heartbeat/health/report_text.hpp"
-#include "heartbeat/reboot_reason/wall.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -32,8 +32,7 @@ std::vector<api::Mute> mutes_of(const std::vector<FindingMuted>& agreed) {
     std::vector<api::Mute> all;
     for (const FindingMuted& one : agreed) {
         const std::chrono::seconds end(one.wall_seconds + one.length_seconds);
-        all.push_back({one.code, one.subject, one.user,
-                       reboot_reason::wall_phrase(reboot_reason::Wall(end))});
+        all.push_back({one.code, one.subject, one.user, wall_phrase(Wall(end))});
     }
     return all;
 }

@@ -72,7 +72,7 @@ std::optional<api::CondemnedState> condemned(MemberId id, const ReplyContext& k)
     return api::CondemnedState{
         .entry = stands.index,
         .incarnation = stands.incarnation.value,
-        .time = reboot_reason::wall_phrase(reboot_reason::Wall(since_1970)),
+        .time = wall_phrase(Wall(since_1970)),
         .cause = api::Word<api::CondemnedFor>(is_by_person ? word(api::CondemnedFor::person)
                                                            : word(stands.cause)),
         .silence = stands.silence,
@@ -119,8 +119,8 @@ std::optional<api::Terms> self_fencing_of(MemberId id, const ReplyContext& k) {
 /// When its lease and its watchdog have run out for certain, in whole seconds, a little late.
 std::optional<std::string> safe_at(std::optional<Duration> left, const ReplyContext& k) {
     if (!left) return std::nullopt;
-    const reboot_reason::Wall exact = wall_of(k.clocks.now + *left, k.clocks);
-    return reboot_reason::wall_phrase(std::chrono::ceil<std::chrono::seconds>(exact));
+    const Wall exact = wall_of(k.clocks.now + *left, k.clocks);
+    return wall_phrase(std::chrono::ceil<std::chrono::seconds>(exact));
 }
 
 /// Empty: not known. The first release reports no version.
@@ -206,7 +206,7 @@ std::optional<api::QuorumRecovery> recovered(const ReplyContext& k) {
     }
     const std::chrono::seconds since_1970(last.wall_seconds);
     return api::QuorumRecovery{.generation = last.generation,
-                               .time = reboot_reason::wall_phrase(reboot_reason::Wall(since_1970)),
+                               .time = wall_phrase(Wall(since_1970)),
                                .survivor = survivor == nullptr ? "" : survivor->name,
                                .person = last.user,
                                .left_out = std::move(left_out)};

@@ -1,5 +1,6 @@
 #include "heartbeat/daemon/control/vm_replies.hpp"
 
+#include "heartbeat/base/files/reading.hpp"
 #include "heartbeat/core/cluster/service_options.hpp"
 #include "heartbeat/core/cluster/unguard_rules.hpp"
 #include "heartbeat/core/cluster/vm_options.hpp"
@@ -7,7 +8,6 @@
 #include "heartbeat/core/cluster/vm_startup.hpp"
 #include "heartbeat/daemon/control/forecast_reply.hpp"
 #include "heartbeat/daemon/host/json_text.hpp"
-#include "heartbeat/files/reading.hpp"
 #include "heartbeat/guests/service_watch.hpp"
 #include "heartbeat/guests/shutdown_time.hpp"
 #include "heartbeat/guests/unguarded_runs.hpp"
@@ -55,7 +55,7 @@ std::vector<api::VmRecord> history(const ClusterState& state, const GuardedVm& v
                        .node = name_of(state, failure.member),
                        .epoch = failure.epoch,
                        .why = failure.why,
-                       .time = reboot_reason::wall_phrase(reboot_reason::Wall(since_1970)),
+                       .time = wall_phrase(Wall(since_1970)),
                        .uses_restart = failure.uses_restart});
     }
     return all;
@@ -119,7 +119,7 @@ api::Service service(const ClusterState& state, const GuardedVm& vm) {
         moves.push_back({.cause = move.cause,
                          .from = name_of(state, move.from),
                          .to = name_of(state, move.to),
-                         .time = reboot_reason::wall_phrase(reboot_reason::Wall(since_1970))});
+                         .time = wall_phrase(Wall(since_1970))});
     }
     return {.on_storage_loss = on_storage_loss(state, vm),
             .on_network_loss = on_network_loss(state, vm),

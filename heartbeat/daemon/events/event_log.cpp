@@ -14,13 +14,13 @@ constexpr std::size_t body_bytes_max = 16 * 1024;
 /// So much is written in one transaction.
 constexpr std::size_t batch_max = 512;
 
-std::int64_t nanoseconds(reboot_reason::Wall wall) { return wall.time_since_epoch().count(); }
+std::int64_t nanoseconds(Wall wall) { return wall.time_since_epoch().count(); }
 
 }  // namespace
 
 EventLog::EventLog(Options options) : options_(std::move(options)) {}
 
-void EventLog::add(reboot_reason::Wall wall, std::string body) {
+void EventLog::add(Wall wall, std::string body) {
     if (unsaved_.size() == options_.unsaved_max) {
         unsaved_.pop_front();
         ++lost_;
@@ -78,7 +78,7 @@ std::optional<std::string> EventLog::take_set_aside() {
 
 std::uint64_t EventLog::next_number() const { return store_ ? store_->next() : 1; }
 
-Bookmark EventLog::begin(std::optional<reboot_reason::Wall> since) {
+Bookmark EventLog::begin(std::optional<Wall> since) {
     open();
     Bookmark bookmark{.next = store_ ? store_->first() : 1,
                       .end = next_number() + unsaved_.size(),

@@ -6,7 +6,7 @@
 #pragma once
 
 #include "heartbeat/base/error.hpp"
-#include "heartbeat/reboot_reason/wall.hpp"
+#include "heartbeat/base/wall/wall.hpp"
 #include "heartbeat/store/events_database.hpp"
 
 #include <cstddef>
@@ -55,14 +55,14 @@ class EventLog {
 
     explicit EventLog(Options options);
 
-    void add(reboot_reason::Wall wall, std::string body);
+    void add(Wall wall, std::string body);
     /// Opens the file if needed, and writes the unwritten events.
     void save();
     /// Afterwards the file is complete without its write-ahead log.
     void close();
 
     /// For all events, or those from the first on that is not older than `since`.
-    Bookmark begin(std::optional<reboot_reason::Wall> since);
+    Bookmark begin(std::optional<Wall> since);
     Page read(Bookmark bookmark);
 
     std::size_t unsaved() const { return unsaved_.size(); }

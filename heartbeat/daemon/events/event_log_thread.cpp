@@ -1,7 +1,7 @@
 #include "heartbeat/daemon/events/event_log_thread.hpp"
 
-#include "heartbeat/service/clocks.hpp"
-#include "heartbeat/service/failure.hpp"
+#include "heartbeat/base/service/clocks.hpp"
+#include "heartbeat/base/service/failure.hpp"
 
 #include <fmt/format.h>
 
@@ -27,7 +27,7 @@ constexpr std::size_t batch_size = 256;
 /// A failed write is retried after this time.
 constexpr Duration retry_time = 10s;
 
-reboot_reason::Wall wall_now() { return reboot_reason::Wall(read_clock(CLOCK_REALTIME)); }
+Wall wall_now() { return Wall(read_clock(CLOCK_REALTIME)); }
 
 /// The event loop's thread handles the daemon's signals. A fatal signal stays with its thread.
 std::thread begin_without_signals(const std::function<void()>& work) {

@@ -6,13 +6,13 @@
 #pragma once
 
 #include "heartbeat/base/error.hpp"
+#include "heartbeat/base/threads/bell.hpp"
+#include "heartbeat/base/threads/handover.hpp"
 #include "heartbeat/daemon/events/event_log.hpp"
 #include "heartbeat/daemon/events/history_replica.hpp"
 #include "heartbeat/daemon/events/logged_event.hpp"
 #include "heartbeat/daemon/events/run_file.hpp"
 #include "heartbeat/daemon/host/journal.hpp"
-#include "heartbeat/threads/bell.hpp"
-#include "heartbeat/threads/handover.hpp"
 
 #include <atomic>
 #include <chrono>
@@ -32,7 +32,7 @@ using Reader = std::uint64_t;
 /// A reader wants events: from the beginning (all, or since an instant), or from a bookmark on.
 struct Question {
     Reader reader = 0;
-    std::optional<reboot_reason::Wall> since;
+    std::optional<Wall> since;
     std::optional<Bookmark> rest;
 };
 

@@ -1,7 +1,7 @@
 #include "heartbeat/daemon/events/history_replica.hpp"
 
-#include "heartbeat/files/reading.hpp"
-#include "heartbeat/files/whole_file.hpp"
+#include "heartbeat/base/files/reading.hpp"
+#include "heartbeat/base/files/whole_file.hpp"
 #include "heartbeat/incidents/history_exchange.hpp"
 
 #include <algorithm>

@@ -7,7 +7,7 @@ namespace inquest::daemon {
 std::string event_message(const LoggedEvent& event) {
     const Transition& transition = event.transition;
     nlohmann::ordered_json message{
-        {"time", reboot_reason::wall_text(event.wall)},
+        {"time", wall_text(event.wall)},
         {"observer", transition.observer},
         {"peer", transition.peer},
         {"event", event.name.empty() ? word(transition.kind) : event.name},

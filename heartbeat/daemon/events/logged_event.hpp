@@ -1,8 +1,8 @@
 // An event as it is stored and shown: a transition with its wall-clock time.
 #pragma once
 
+#include "heartbeat/base/wall/wall.hpp"
 #include "heartbeat/core/node/transition.hpp"
-#include "heartbeat/reboot_reason/wall.hpp"
 
 #include <string>
 #include <string_view>
@@ -11,7 +11,7 @@ namespace inquest::daemon {
 
 struct LoggedEvent {
     Transition transition;
-    reboot_reason::Wall wall{};  ///< as the clock stood then
+    Wall wall{};  ///< as the clock stood then
     /// Names an event that only the daemon raises. Empty: the transition's kind names it.
     std::string_view name{};
 };

@@ -1,7 +1,7 @@
 #include "heartbeat/daemon/events/run_file.hpp"
 
-#include "heartbeat/files/reading.hpp"
-#include "heartbeat/files/whole_file.hpp"
+#include "heartbeat/base/files/reading.hpp"
+#include "heartbeat/base/files/whole_file.hpp"
 #include "heartbeat/reboot_reason/evidence.hpp"
 #include "heartbeat/wire/beats/beat_handover.hpp"
 
@@ -110,9 +110,7 @@ Result<RunFile> RunFile::begin(const path& state, const reboot_reason::RunRecord
     return file;
 }
 
-Result<void> RunFile::alive(reboot_reason::Wall now) {
-    return write(reboot_reason::alive_piece(now));
-}
+Result<void> RunFile::alive(Wall now) { return write(reboot_reason::alive_piece(now)); }
 
 Result<void> RunFile::ending(const reboot_reason::Ending& ending) {
     return write(reboot_reason::ending_piece(ending));

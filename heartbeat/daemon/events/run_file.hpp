@@ -30,7 +30,7 @@ class RunFile {
     static Result<RunFile> begin(const std::filesystem::path& state,
                                  const reboot_reason::RunRecord& record);
 
-    Result<void> alive(reboot_reason::Wall now);
+    Result<void> alive(Wall now);
     Result<void> ending(const reboot_reason::Ending& ending);
     /// From now on a fatal signal is noted before it ends the process. Once in a process's life.
     void catch_fatal_signals() const;

@@ -1,9 +1,9 @@
 #include "heartbeat/daemon/host/boot_file.hpp"
 
 #include "heartbeat/base/descriptor.hpp"
+#include "heartbeat/base/files/reading.hpp"
+#include "heartbeat/base/files/whole_file.hpp"
 #include "heartbeat/base/saved_text.hpp"
-#include "heartbeat/files/reading.hpp"
-#include "heartbeat/files/whole_file.hpp"
 
 #include <fmt/format.h>
 

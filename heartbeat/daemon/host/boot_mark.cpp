@@ -1,6 +1,6 @@
 #include "heartbeat/daemon/host/boot_mark.hpp"
 
-#include "heartbeat/files/own_file.hpp"
+#include "heartbeat/base/files/own_file.hpp"
 
 #include <algorithm>
 #include <cstdint>

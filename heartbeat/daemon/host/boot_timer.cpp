@@ -1,6 +1,6 @@
 #include "heartbeat/daemon/host/boot_timer.hpp"
 
-#include "heartbeat/service/failure.hpp"
+#include "heartbeat/base/service/failure.hpp"
 
 #include <fmt/format.h>
 

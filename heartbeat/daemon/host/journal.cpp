@@ -1,9 +1,9 @@
 #include "heartbeat/daemon/host/journal.hpp"
 
 #include "heartbeat/base/printable.hpp"
+#include "heartbeat/base/service/clocks.hpp"
+#include "heartbeat/base/service/failure.hpp"
 #include "heartbeat/daemon/host/wall_time.hpp"
-#include "heartbeat/service/clocks.hpp"
-#include "heartbeat/service/failure.hpp"
 
 #include <fmt/format.h>
 #include <systemd/sd-daemon.h>

@@ -5,9 +5,9 @@
 // said when there is room again.
 #pragma once
 
+#include "heartbeat/base/threads/bell.hpp"
+#include "heartbeat/base/threads/handover.hpp"
 #include "heartbeat/core/node/transition.hpp"
-#include "heartbeat/threads/bell.hpp"
-#include "heartbeat/threads/handover.hpp"
 
 #include <atomic>
 #include <cstdint>

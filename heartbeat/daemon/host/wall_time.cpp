@@ -2,12 +2,12 @@
 
 namespace inquest::daemon {
 
-reboot_reason::Wall wall_of(Instant instant, const Clocks& clocks) {
-    return reboot_reason::Wall(clocks.realtime - (clocks.now - instant));
+Wall wall_of(Instant instant, const Clocks& clocks) {
+    return Wall(clocks.realtime - (clocks.now - instant));
 }
 
 std::string wall_time(Instant instant, const Clocks& clocks) {
-    return reboot_reason::wall_text(wall_of(instant, clocks));
+    return wall_text(wall_of(instant, clocks));
 }
 
 }  // namespace inquest::daemon

@@ -1,16 +1,16 @@
 // Converts instants to the time of day.
 #pragma once
 
+#include "heartbeat/base/service/clocks.hpp"
 #include "heartbeat/base/time.hpp"
-#include "heartbeat/reboot_reason/wall.hpp"
-#include "heartbeat/service/clocks.hpp"
+#include "heartbeat/base/wall/wall.hpp"
 
 #include <string>
 
 namespace inquest::daemon {
 
 /// When `instant` was, by the clock on the wall.
-reboot_reason::Wall wall_of(Instant instant, const Clocks& clocks);
+Wall wall_of(Instant instant, const Clocks& clocks);
 /// The same as text: 2026-11-22T14:02:07.412318Z.
 std::string wall_time(Instant instant, const Clocks& clocks);
 

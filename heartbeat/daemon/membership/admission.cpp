@@ -1,7 +1,7 @@
 #include "heartbeat/daemon/membership/admission.hpp"
 
+#include "heartbeat/base/service/clocks.hpp"
 #include "heartbeat/core/cluster/cluster_rules.hpp"
-#include "heartbeat/service/clocks.hpp"
 
 #include <fmt/format.h>
 

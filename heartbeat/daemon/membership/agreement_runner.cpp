@@ -1,11 +1,11 @@
 #include "heartbeat/daemon/membership/agreement_runner.hpp"
 
+#include "heartbeat/base/service/clocks.hpp"
 #include "heartbeat/core/cluster/cluster_rules.hpp"
 #include "heartbeat/core/cluster/fence_story.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
 #include "heartbeat/daemon/host/wall_time.hpp"
 #include "heartbeat/fencing/vm_holds.hpp"
-#include "heartbeat/service/clocks.hpp"
 #include "heartbeat/wire/bus/agreed_keys.hpp"
 #include "heartbeat/wire/bus/history_message.hpp"
 

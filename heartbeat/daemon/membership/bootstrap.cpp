@@ -1,7 +1,7 @@
 #include "heartbeat/daemon/membership/bootstrap.hpp"
 
+#include "heartbeat/base/files/own_file.hpp"
 #include "heartbeat/daemon/membership/recovering.hpp"
-#include "heartbeat/files/own_file.hpp"
 #include "heartbeat/wire/bus/agreed_keys.hpp"
 #include "heartbeat/wire/bus/cluster_codec.hpp"
 

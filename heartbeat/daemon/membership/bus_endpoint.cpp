@@ -1,8 +1,8 @@
 #include "heartbeat/daemon/membership/bus_endpoint.hpp"
 
+#include "heartbeat/base/service/clocks.hpp"
+#include "heartbeat/base/service/failure.hpp"
 #include "heartbeat/bus/ping_timers.hpp"
-#include "heartbeat/service/clocks.hpp"
-#include "heartbeat/service/failure.hpp"
 
 #include <fmt/format.h>
 

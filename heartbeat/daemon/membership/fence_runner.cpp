@@ -1,6 +1,6 @@
 #include "heartbeat/daemon/membership/fence_runner.hpp"
 
-#include "heartbeat/service/clocks.hpp"
+#include "heartbeat/base/service/clocks.hpp"
 #include "heartbeat/wire/bus/probe_request.hpp"
 
 #include <fmt/format.h>

@@ -9,8 +9,8 @@
 #pragma once
 
 #include "heartbeat/base/error.hpp"
+#include "heartbeat/base/files/whole_file.hpp"
 #include "heartbeat/core/cluster/cluster_state.hpp"
-#include "heartbeat/files/whole_file.hpp"
 #include "heartbeat/wire/bytes/seal.hpp"
 
 #include <boost/asio/thread_pool.hpp>

@@ -1,6 +1,6 @@
 #include "heartbeat/daemon/membership/ledger_disk.hpp"
 
-#include "heartbeat/service/clocks.hpp"
+#include "heartbeat/base/service/clocks.hpp"
 
 #include <boost/asio/post.hpp>
 

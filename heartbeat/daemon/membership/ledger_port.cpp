@@ -1,6 +1,6 @@
 #include "heartbeat/daemon/membership/ledger_port.hpp"
 
-#include "heartbeat/service/clocks.hpp"
+#include "heartbeat/base/service/clocks.hpp"
 
 #include <fmt/format.h>
 #include <sodium.h>

@@ -1,5 +1,6 @@
 #include "heartbeat/daemon/membership/ledger_replies.hpp"
 
+#include "heartbeat/base/wall/wall.hpp"
 #include "heartbeat/config/agreed.hpp"
 #include "heartbeat/core/cluster/token_rules.hpp"
 #include "heartbeat/core/settings/quorum.hpp"
@@ -7,7 +8,6 @@
 #include "heartbeat/daemon/host/json_text.hpp"
 #include "heartbeat/daemon/host/wall_time.hpp"
 #include "heartbeat/daemon/membership/lost_majority.hpp"
-#include "heartbeat/reboot_reason/wall.hpp"
 #include "heartbeat/wire/bus/join_token.hpp"
 #include "heartbeat/wire/bus/ledger_backup.hpp"
 #include "heartbeat/wire/bytes/binary_text.hpp"
@@ -132,7 +132,7 @@ ordered_json recoveries(const ClusterState& state) {
                        {"entry", recovery.index},
                        {"survivor", recovery.survivor.value},
                        {"person", recovery.user},
-                       {"time", reboot_reason::wall_phrase(reboot_reason::Wall(since_1970))}});
+                       {"time", wall_phrase(Wall(since_1970))}});
     }
     return all;
 }

@@ -1,14 +1,14 @@
 #include "heartbeat/daemon/membership/ledger_requests.hpp"
 
+#include "heartbeat/base/files/own_file.hpp"
+#include "heartbeat/base/service/clocks.hpp"
+#include "heartbeat/base/wall/wall.hpp"
 #include "heartbeat/core/cluster/token_rules.hpp"
 #include "heartbeat/daemon/host/wall_time.hpp"
 #include "heartbeat/daemon/membership/asked_changes.hpp"
 #include "heartbeat/daemon/membership/lost_majority.hpp"
 #include "heartbeat/daemon/membership/recovering.hpp"
-#include "heartbeat/files/own_file.hpp"
 #include "heartbeat/guests/unguarded_runs.hpp"
-#include "heartbeat/reboot_reason/wall.hpp"
-#include "heartbeat/service/clocks.hpp"
 #include "heartbeat/wire/bytes/binary_text.hpp"
 #include "vmguard/domain/back_end.hpp"
 
@@ -26,7 +26,7 @@ namespace {
 constexpr Duration request_time = std::chrono::seconds(60);
 constexpr std::chrono::seconds token_life = std::chrono::hours(1);
 
-reboot_reason::Wall read_wall() { return reboot_reason::Wall(read_clock(CLOCK_REALTIME)); }
+Wall read_wall() { return Wall(read_clock(CLOCK_REALTIME)); }
 
 void describe_keeper(const VmUnguarded& unguarded, const ClusterState& state,
                      nlohmann::ordered_json& reply) {
@@ -70,7 +70,7 @@ Reply LedgerRequests::reply(const wire::Request& request, const LedgerContext& k
         runner->retry_probes();
         return std::string("{}");
     }
-    return backup_reply(known, reboot_reason::wall_phrase(read_wall()));
+    return backup_reply(known, wall_phrase(read_wall()));
 }
 
 /// The next start carries out the recovery, from what is on the disk and nothing else. So this run

@@ -1,9 +1,9 @@
 #include "heartbeat/daemon/membership/membership.hpp"
 
+#include "heartbeat/base/service/clocks.hpp"
 #include "heartbeat/config/digest.hpp"
 #include "heartbeat/daemon/membership/startup.hpp"
 #include "heartbeat/guests/unguarded_runs.hpp"
-#include "heartbeat/service/clocks.hpp"
 
 #include <boost/asio/post.hpp>
 #include <fmt/format.h>

@@ -1,9 +1,9 @@
 #include "heartbeat/daemon/membership/recovering.hpp"
 
 #include "heartbeat/agreement/agreement.hpp"
+#include "heartbeat/base/files/own_file.hpp"
 #include "heartbeat/core/cluster/cluster_rules.hpp"
 #include "heartbeat/core/cluster/token_rules.hpp"
-#include "heartbeat/files/own_file.hpp"
 #include "heartbeat/wire/bus/agreed_keys.hpp"
 #include "heartbeat/wire/bus/cluster_codec.hpp"
 #include "heartbeat/wire/bus/ledger_backup.hpp"

@@ -1,13 +1,13 @@
 #include "heartbeat/daemon/membership/startup.hpp"
 
+#include "heartbeat/base/service/clocks.hpp"
+#include "heartbeat/base/service/failure.hpp"
 #include "heartbeat/config/agreed.hpp"
 #include "heartbeat/config/digest.hpp"
 #include "heartbeat/config/files.hpp"
 #include "heartbeat/daemon/host/wall_time.hpp"
 #include "heartbeat/daemon/membership/ledger_port.hpp"
 #include "heartbeat/daemon/membership/recovering.hpp"
-#include "heartbeat/service/clocks.hpp"
-#include "heartbeat/service/failure.hpp"
 #include "heartbeat/wire/bus/agreed_keys.hpp"
 #include "heartbeat/wire/bytes/binary_text.hpp"
 

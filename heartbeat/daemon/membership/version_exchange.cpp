@@ -1,6 +1,6 @@
 #include "heartbeat/daemon/membership/version_exchange.hpp"
 
-#include "heartbeat/service/clocks.hpp"
+#include "heartbeat/base/service/clocks.hpp"
 #include "heartbeat/wire/bus/release_note.hpp"
 
 #include <chrono>

@@ -1,9 +1,9 @@
 #include "heartbeat/daemon/membership/vm_exchange.hpp"
 
+#include "heartbeat/base/service/clocks.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/fencing/vm_holds.hpp"
 #include "heartbeat/guests/service_report.hpp"
-#include "heartbeat/service/clocks.hpp"
 #include "heartbeat/wire/bus/released_sentences.hpp"
 
 #include <algorithm>

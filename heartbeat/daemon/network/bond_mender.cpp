@@ -1,6 +1,6 @@
 #include "heartbeat/daemon/network/bond_mender.hpp"
 
-#include "heartbeat/threads/apart.hpp"
+#include "heartbeat/base/threads/apart.hpp"
 #include "netmon/active_leg.hpp"
 #include "netmon/announcer.hpp"
 #include "netmon/bonds.hpp"

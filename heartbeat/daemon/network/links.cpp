@@ -1,7 +1,7 @@
 #include "heartbeat/daemon/network/links.hpp"
 
-#include "heartbeat/service/clocks.hpp"
-#include "heartbeat/service/failure.hpp"
+#include "heartbeat/base/service/clocks.hpp"
+#include "heartbeat/base/service/failure.hpp"
 #include "netmon/routed.hpp"
 
 #include <fmt/format.h>

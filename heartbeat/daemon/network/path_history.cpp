@@ -38,7 +38,7 @@ std::optional<Way> way_of_path(const std::string& state) {
 
 /// 14:07:31Z: the time of day out of a wall time.
 std::string time_of_day(Instant instant, const Clocks& clocks) {
-    return reboot_reason::wall_phrase(wall_of(instant, clocks)).substr(11);
+    return wall_phrase(wall_of(instant, clocks)).substr(11);
 }
 
 template <typename Entry>

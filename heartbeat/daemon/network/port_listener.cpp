@@ -2,8 +2,8 @@
 
 #include "heartbeat/base/descriptor.hpp"
 #include "heartbeat/base/send_buffer.hpp"
-#include "heartbeat/service/clocks.hpp"
-#include "heartbeat/threads/apart.hpp"
+#include "heartbeat/base/service/clocks.hpp"
+#include "heartbeat/base/threads/apart.hpp"
 
 #include <algorithm>
 #include <arpa/inet.h>

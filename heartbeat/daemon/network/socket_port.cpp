@@ -1,7 +1,7 @@
 // The path kinds `udp` and `l2`: one socket, whose link netmon watches.
+#include "heartbeat/base/service/failure.hpp"
 #include "heartbeat/daemon/network/port.hpp"
 #include "heartbeat/paths/socket_path.hpp"
-#include "heartbeat/service/failure.hpp"
 
 #include <fmt/format.h>
 

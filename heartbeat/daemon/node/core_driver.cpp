@@ -1,6 +1,6 @@
 #include "heartbeat/daemon/node/core_driver.hpp"
 
-#include "heartbeat/service/clocks.hpp"
+#include "heartbeat/base/service/clocks.hpp"
 
 #include <cstddef>
 

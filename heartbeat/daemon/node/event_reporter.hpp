@@ -4,6 +4,7 @@
 // No call blocks. The caller must call tick() once in each wake, for flapping and path warnings.
 #pragma once
 
+#include "heartbeat/base/service/clocks.hpp"
 #include "heartbeat/config/host_config.hpp"
 #include "heartbeat/core/node/transition.hpp"
 #include "heartbeat/daemon/control/control.hpp"
@@ -17,7 +18,6 @@
 #include "heartbeat/daemon/network/traffic.hpp"
 #include "heartbeat/daemon/node/core_driver.hpp"
 #include "heartbeat/guests/downtime_meter.hpp"
-#include "heartbeat/service/clocks.hpp"
 
 #include <cstddef>
 #include <map>

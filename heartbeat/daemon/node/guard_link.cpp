@@ -1,12 +1,12 @@
 #include "heartbeat/daemon/node/guard_link.hpp"
 
+#include "heartbeat/base/service/clocks.hpp"
 #include "heartbeat/core/detector/full_size.hpp"
 #include "heartbeat/fencing/vm_holds.hpp"
 #include "heartbeat/guests/migration_paths.hpp"
 #include "heartbeat/guests/restart_budget.hpp"
 #include "heartbeat/guests/service_report.hpp"
 #include "heartbeat/guests/shutdown_report.hpp"
-#include "heartbeat/service/clocks.hpp"
 
 namespace inquest::daemon {
 

@@ -5,6 +5,7 @@
 // one event when it begins, and one when it ends.
 #pragma once
 
+#include "heartbeat/base/service/clocks.hpp"
 #include "heartbeat/daemon/control/finding_exchange.hpp"
 #include "heartbeat/daemon/events/event_log_thread.hpp"
 #include "heartbeat/daemon/membership/membership.hpp"
@@ -17,7 +18,6 @@
 #include "heartbeat/guests/service_watch.hpp"
 #include "heartbeat/guests/storage_watch.hpp"
 #include "heartbeat/guests/vm_findings.hpp"
-#include "heartbeat/service/clocks.hpp"
 
 namespace inquest::daemon {
 

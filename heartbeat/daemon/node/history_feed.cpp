@@ -25,8 +25,7 @@ std::uint64_t history_id(const VmUuid& uuid) {
     return incidents::history_hash(bytes);
 }
 
-incidents::VmMark downtime_mark(const guests::DowntimeMeter::Change& change,
-                                reboot_reason::Wall now) {
+incidents::VmMark downtime_mark(const guests::DowntimeMeter::Change& change, Wall now) {
     return {history_id(change.uuid), change.vm, std::string(change.cause),
             now - std::chrono::floor<std::chrono::milliseconds>(change.length)};
 }

@@ -2,10 +2,10 @@
 // the peers' messages, and once a second a peer to compare with.
 #pragma once
 
+#include "heartbeat/base/service/clocks.hpp"
 #include "heartbeat/daemon/events/event_log_thread.hpp"
 #include "heartbeat/daemon/membership/membership.hpp"
 #include "heartbeat/guests/downtime_meter.hpp"
-#include "heartbeat/service/clocks.hpp"
 
 #include <cstddef>
 #include <cstdint>

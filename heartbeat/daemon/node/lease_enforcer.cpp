@@ -1,10 +1,10 @@
 #include "heartbeat/daemon/node/lease_enforcer.hpp"
 
 #include "heartbeat/agreement/self_reports.hpp"
+#include "heartbeat/base/service/clocks.hpp"
 #include "heartbeat/core/cluster/self_fencing_rules.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/guests/desired_state.hpp"
-#include "heartbeat/service/clocks.hpp"
 
 #include <algorithm>
 #include <utility>

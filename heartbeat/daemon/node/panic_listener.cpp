@@ -1,8 +1,8 @@
 #include "heartbeat/daemon/node/panic_listener.hpp"
 
 #include "heartbeat/base/descriptor.hpp"
+#include "heartbeat/base/service/clocks.hpp"
 #include "heartbeat/netconsole/message.hpp"
-#include "heartbeat/service/clocks.hpp"
 
 #include <fmt/format.h>
 

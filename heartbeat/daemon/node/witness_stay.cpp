@@ -1,8 +1,8 @@
 #include "heartbeat/daemon/node/witness_stay.hpp"
 
+#include "heartbeat/base/service/clocks.hpp"
+#include "heartbeat/base/service/program_output.hpp"
 #include "heartbeat/guests/shutdown_report.hpp"
-#include "heartbeat/service/clocks.hpp"
-#include "heartbeat/service/program_output.hpp"
 
 #include <chrono>
 #include <utility>

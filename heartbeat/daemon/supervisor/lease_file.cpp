@@ -1,6 +1,6 @@
 #include "heartbeat/daemon/supervisor/lease_file.hpp"
 
-#include "heartbeat/service/failure.hpp"
+#include "heartbeat/base/service/failure.hpp"
 
 #include <fmt/format.h>
 

@@ -1,5 +1,8 @@
 #include "heartbeat/daemon/supervisor/supervisor.hpp"
 
+#include "heartbeat/base/service/clocks.hpp"
+#include "heartbeat/base/service/failure.hpp"
+#include "heartbeat/base/service/local_socket.hpp"
 #include "heartbeat/base/shortage.hpp"
 #include "heartbeat/daemon/host/boot_mark.hpp"
 #include "heartbeat/daemon/host/privileges.hpp"
@@ -7,9 +10,6 @@
 #include "heartbeat/daemon/supervisor/holder.hpp"
 #include "heartbeat/daemon/supervisor/supervisor_line.hpp"
 #include "heartbeat/paths/socket_path.hpp"
-#include "heartbeat/service/clocks.hpp"
-#include "heartbeat/service/failure.hpp"
-#include "heartbeat/service/local_socket.hpp"
 #include "heartbeat/watchdog/device.hpp"
 #include "heartbeat/wire/beats/beat_codec.hpp"
 #include "heartbeat/wire/beats/beat_handover.hpp"

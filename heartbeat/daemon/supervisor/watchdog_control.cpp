@@ -1,11 +1,11 @@
 #include "heartbeat/daemon/supervisor/watchdog_control.hpp"
 
+#include "heartbeat/base/files/own_file.hpp"
+#include "heartbeat/base/service/local_socket.hpp"
 #include "heartbeat/core/settings/duration_text.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
 #include "heartbeat/core/settings/watchdog_timing.hpp"
 #include "heartbeat/daemon/supervisor/holder.hpp"
-#include "heartbeat/files/own_file.hpp"
-#include "heartbeat/service/local_socket.hpp"
 #include "heartbeat/watchdog/board.hpp"
 #include "heartbeat/watchdog/device.hpp"
 #include "heartbeat/watchdog/drivers.hpp"

@@ -1,9 +1,9 @@
 #include "heartbeat/health/host/machine.hpp"
 
-#include "heartbeat/files/reading.hpp"
+#include "heartbeat/base/files/reading.hpp"
+#include "heartbeat/base/service/instance_lock.hpp"
+#include "heartbeat/base/service/shortage_watch.hpp"
 #include "heartbeat/health/code.hpp"
-#include "heartbeat/service/instance_lock.hpp"
-#include "heartbeat/service/shortage_watch.hpp"
 
 #include <fmt/format.h>
 

@@ -130,7 +130,7 @@ TEST_SUITE("cli command") {
         };
         for (const Row& row : rows) {
             CAPTURE(row.written);
-            const auto moment = reboot_reason::parse_wall(row.written);
+            const auto moment = parse_wall(row.written);
             CHECK(moment.has_value() == row.since_1970.has_value());
             if (moment && row.since_1970) CHECK(moment->time_since_epoch() == *row.since_1970);
         }

@@ -1,9 +1,9 @@
 // A call to the host that fails does not read as "none" or "fine".
 #include "heartbeat/base/descriptor.hpp"
+#include "heartbeat/base/files/whole_file.hpp"
+#include "heartbeat/base/service/program_output.hpp"
 #include "heartbeat/cli/client/daemon_process.hpp"
 #include "heartbeat/cli/commands/proxmox_host.hpp"
-#include "heartbeat/files/whole_file.hpp"
-#include "heartbeat/service/program_output.hpp"
 
 #include <doctest/doctest.h>
 

@@ -2,9 +2,9 @@
 #include "heartbeat/daemon/membership/bootstrap.hpp"
 
 #include "heartbeat/agreement/agreement.hpp"
+#include "heartbeat/base/files/own_file.hpp"
 #include "heartbeat/config/reader.hpp"
 #include "heartbeat/daemon/membership/asked_changes.hpp"
-#include "heartbeat/files/own_file.hpp"
 #include "heartbeat/wire/bus/agreed_keys.hpp"
 #include "tests/unit/store/files.hpp"
 

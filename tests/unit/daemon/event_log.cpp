@@ -36,7 +36,7 @@ Words words(int first, int last) {
 
 /// All that a reader gets, page by page; between two pages something happens.
 template <typename Between>
-Words read(EventLog& event_log, std::optional<reboot_reason::Wall> since, Between between) {
+Words read(EventLog& event_log, std::optional<Wall> since, Between between) {
     Words all;
     std::optional<Bookmark> bookmark = event_log.begin(since);
     while (bookmark) {
@@ -48,7 +48,7 @@ Words read(EventLog& event_log, std::optional<reboot_reason::Wall> since, Betwee
     }
     return all;
 }
-Words read(EventLog& event_log, std::optional<reboot_reason::Wall> since = {}) {
+Words read(EventLog& event_log, std::optional<Wall> since = {}) {
     return read(event_log, since, [] {});
 }
 
@@ -91,7 +91,7 @@ TEST_SUITE("diary") {
             INFO(std::string(row.why));
             CHECK(read(event_log, clock_at(row.since)) == words(row.first, 9));
         }
-        CHECK(read(event_log, reboot_reason::Wall(Duration(-1))) == words(1, 9));
+        CHECK(read(event_log, Wall(Duration(-1))) == words(1, 9));
     }
 
     TEST_CASE("a reader sees what there was when it asked, once, whatever happens meanwhile") {

@@ -2,11 +2,11 @@
 // steps leaves.
 #include "heartbeat/daemon/membership/recovering.hpp"
 
+#include "heartbeat/base/files/own_file.hpp"
 #include "heartbeat/config/agreed.hpp"
 #include "heartbeat/config/reader.hpp"
 #include "heartbeat/core/cluster/cluster_rules.hpp"
 #include "heartbeat/daemon/membership/bootstrap.hpp"
-#include "heartbeat/files/own_file.hpp"
 #include "heartbeat/wire/bus/cluster_codec.hpp"
 #include "heartbeat/wire/bus/ledger_backup.hpp"
 #include "tests/unit/agreement/agreed_cluster.hpp"

@@ -1,9 +1,9 @@
 // The replies of one node of a healthy, armed cluster of three, in which n3 runs the VM 101.
 #pragma once
 
+#include "heartbeat/base/wall/wall.hpp"
 #include "heartbeat/health/assess.hpp"
 #include "heartbeat/health/code.hpp"
-#include "heartbeat/reboot_reason/wall.hpp"
 
 #include <algorithm>
 #include <string>
@@ -25,7 +25,7 @@ struct NodeView {
     api::Vms vms;
     api::Paths paths;
     api::Findings findings;
-    reboot_reason::Wall now = *reboot_reason::parse_wall("2027-01-01T10:00:00Z");
+    Wall now = *parse_wall("2027-01-01T10:00:00Z");
 
     explicit NodeView(const std::string& self = "n1") {
         using Fault = api::ForecastFault;
@@ -63,9 +63,8 @@ struct NodeView {
     }
 
     void fail_start_on_n2() {
-        vms.vms[0].failures.push_back({.what = VmFailure::What::start_failed,
-                                       .node = "n2",
-                                       .time = reboot_reason::wall_phrase(now)});
+        vms.vms[0].failures.push_back(
+            {.what = VmFailure::What::start_failed, .node = "n2", .time = wall_phrase(now)});
     }
 
     void lose_n3(Duration silence) {
@@ -78,7 +77,7 @@ struct NodeView {
 
     /// Lets time pass, assesses, and keeps the onsets as inquestd does.
     Assessment after(Duration length = {}) {
-        status.time = reboot_reason::wall_text(now += length);
+        status.time = wall_text(now += length);
         Assessment result = assess({status, vms, paths, findings});
         findings.onsets = result.report.onsets;
         return result;

@@ -14,7 +14,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr reboot_reason::Wall zero{1000h};
+constexpr Wall zero{1000h};
 
 Event downtime(Duration at, const char* to, const char* cause, int ms, const char* vm = "web") {
     return {.time = zero + at,

@@ -13,7 +13,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-const reboot_reason::Wall midnight = *reboot_reason::parse_wall("2026-12-20T00:00:00Z");
+const Wall midnight = *parse_wall("2026-12-20T00:00:00Z");
 
 Event verdict(Duration after, const std::string& peer, const std::string& to,
               const std::string& reason = "") {

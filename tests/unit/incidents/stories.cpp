@@ -9,7 +9,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr reboot_reason::Wall zero{1000h};
+constexpr Wall zero{1000h};
 
 struct Observer {
     std::string name = "n1";

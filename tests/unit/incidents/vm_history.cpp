@@ -13,7 +13,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr reboot_reason::Wall zero{1000h};
+constexpr Wall zero{1000h};
 
 VmMark web(const char* state, Duration since) { return {1, "web", state, zero + since}; }
 

@@ -1,5 +1,5 @@
 // Between two threads without a lock: what is put last, and what is put in its order.
-#include "heartbeat/threads/handover.hpp"
+#include "heartbeat/base/threads/handover.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // The guard of a node whose storage is not back yet, or has only just returned.
-#include "heartbeat/service/clocks.hpp"
+#include "heartbeat/base/service/clocks.hpp"
 #include "tests/unit/vmguard/worlds.hpp"
 #include "vmguard/proxmox/context.hpp"
 

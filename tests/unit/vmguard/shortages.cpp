@@ -1,8 +1,8 @@
 // The guard while it lacks descriptors.
+#include "heartbeat/base/files/reading.hpp"
+#include "heartbeat/base/service/failure.hpp"
+#include "heartbeat/base/service/shortage_watch.hpp"
 #include "heartbeat/base/shortage.hpp"
-#include "heartbeat/files/reading.hpp"
-#include "heartbeat/service/failure.hpp"
-#include "heartbeat/service/shortage_watch.hpp"
 #include "tests/unit/vmguard/tree.hpp"
 #include "tests/unit/vmguard/worlds.hpp"
 #include "vmguard/proxmox/config/container_group.hpp"

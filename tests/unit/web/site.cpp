@@ -58,7 +58,7 @@ std::string metrics_text(const ReplyTexts& texts) {
 }
 
 incidents::Event fencing(Duration after, const std::string& facts) {
-    return {.time = reboot_reason::Wall(after), .kind = "agreed", .facts = "index=7 " + facts};
+    return {.time = Wall(after), .kind = "agreed", .facts = "index=7 " + facts};
 }
 
 }  // namespace
@@ -182,7 +182,7 @@ TEST_SUITE("web") {
 
     TEST_CASE("the counters of a VM that is gone end after a week") {
         Tallies tallies;
-        const reboot_reason::Wall begin{};
+        const Wall begin{};
         tallies.expect_vm("gone", begin);
         tallies.expect_vm("stays", begin + 1h);
         tallies.forget_old_vms(begin + 7 * 24h);

@@ -1,6 +1,6 @@
 #include "vmguard/proxmox/config/container_group.hpp"
 
-#include "heartbeat/files/reading.hpp"
+#include "heartbeat/base/files/reading.hpp"
 
 namespace inquest::proxmox {
 

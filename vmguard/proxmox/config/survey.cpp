@@ -1,6 +1,6 @@
 #include "vmguard/proxmox/config/survey.hpp"
 
-#include "heartbeat/files/reading.hpp"
+#include "heartbeat/base/files/reading.hpp"
 #include "vmguard/domain/summary.hpp"
 #include "vmguard/proxmox/config/task_record.hpp"
 

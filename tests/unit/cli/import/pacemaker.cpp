@@ -1,9 +1,9 @@
 // pacemaker/cib.xml is the work of crmsh 4.4.1 and Pacemaker 2.1.5:
 //   cibadmin --empty > cib.xml; CIB_file=cib.xml crm --force configure load update cluster.crm
+#include "heartbeat/base/files/reading.hpp"
 #include "heartbeat/cli/import/pacemaker_report.hpp"
 #include "heartbeat/cli/vm_file/checks.hpp"
 #include "heartbeat/core/settings/fence_text.hpp"
-#include "heartbeat/files/reading.hpp"
 
 #include <doctest/doctest.h>
 #include <fmt/format.h>

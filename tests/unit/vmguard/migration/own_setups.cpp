@@ -1,4 +1,4 @@
-#include "heartbeat/files/reading.hpp"
+#include "heartbeat/base/files/reading.hpp"
 #include "tests/unit/vmguard/tree.hpp"
 #include "vmguard/migration/route.hpp"
 #include "vmguard/migration/tls_files.hpp"

@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-namespace inquest::reboot_reason {
+namespace inquest {
 
 /// Since 1970 by CLOCK_REALTIME, which may be stepped: to be shown, never to be a deadline.
 using Wall = std::chrono::sys_time<Duration>;
@@ -23,4 +23,4 @@ std::string wall_phrase(Wall wall);
 /// Without a zone it is taken as UTC. Nothing where it is no time.
 std::optional<Wall> parse_wall(std::string_view written);
 
-}  // namespace inquest::reboot_reason
+}  // namespace inquest

@@ -1,7 +1,7 @@
-#include "heartbeat/service/local_socket.hpp"
+#include "heartbeat/base/service/local_socket.hpp"
 
+#include "heartbeat/base/service/failure.hpp"
 #include "heartbeat/base/shortage.hpp"
-#include "heartbeat/service/failure.hpp"
 
 #include <fmt/format.h>
 

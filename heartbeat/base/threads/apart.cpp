@@ -1,4 +1,4 @@
-#include "heartbeat/threads/apart.hpp"
+#include "heartbeat/base/threads/apart.hpp"
 
 #include <csignal>
 #include <cstddef>

@@ -1,8 +1,8 @@
-#include "heartbeat/service/shortage_watch.hpp"
+#include "heartbeat/base/service/shortage_watch.hpp"
 
 #include "heartbeat/base/descriptor.hpp"
+#include "heartbeat/base/service/failure.hpp"
 #include "heartbeat/base/shortage.hpp"
-#include "heartbeat/service/failure.hpp"
 
 #include <fmt/format.h>
 

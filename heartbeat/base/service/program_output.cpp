@@ -1,4 +1,4 @@
-#include "heartbeat/service/program_output.hpp"
+#include "heartbeat/base/service/program_output.hpp"
 
 #include "heartbeat/base/descriptor.hpp"
 #include "heartbeat/base/shortage.hpp"

@@ -1,7 +1,7 @@
-#include "heartbeat/files/own_file.hpp"
+#include "heartbeat/base/files/own_file.hpp"
 
-#include "heartbeat/files/reading.hpp"
-#include "heartbeat/service/log_line.hpp"
+#include "heartbeat/base/files/reading.hpp"
+#include "heartbeat/base/service/log_line.hpp"
 
 #include <cerrno>
 #include <unistd.h>

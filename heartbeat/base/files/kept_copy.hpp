@@ -2,7 +2,7 @@
 #pragma once
 
 #include "heartbeat/base/error.hpp"
-#include "heartbeat/files/whole_file.hpp"
+#include "heartbeat/base/files/whole_file.hpp"
 
 #include <tl/expected.hpp>
 

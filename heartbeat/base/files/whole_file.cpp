@@ -1,4 +1,4 @@
-#include "heartbeat/files/whole_file.hpp"
+#include "heartbeat/base/files/whole_file.hpp"
 
 #include "heartbeat/base/descriptor.hpp"
 #include "heartbeat/base/shortage.hpp"

@@ -2,8 +2,8 @@
 // source file, so that programs without an event loop do not link Asio.
 #pragma once
 
-#include "heartbeat/service/accept_backoff.hpp"
-#include "heartbeat/service/local_socket.hpp"
+#include "heartbeat/base/service/accept_backoff.hpp"
+#include "heartbeat/base/service/local_socket.hpp"
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/posix/stream_descriptor.hpp>

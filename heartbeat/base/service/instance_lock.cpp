@@ -1,6 +1,6 @@
-#include "heartbeat/service/instance_lock.hpp"
+#include "heartbeat/base/service/instance_lock.hpp"
 
-#include "heartbeat/service/failure.hpp"
+#include "heartbeat/base/service/failure.hpp"
 
 #include <fmt/format.h>
 

@@ -1,4 +1,4 @@
-#include "heartbeat/service/log_line.hpp"
+#include "heartbeat/base/service/log_line.hpp"
 
 #include "heartbeat/base/printable.hpp"
 

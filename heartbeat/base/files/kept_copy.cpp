@@ -1,6 +1,6 @@
-#include "heartbeat/files/kept_copy.hpp"
+#include "heartbeat/base/files/kept_copy.hpp"
 
-#include "heartbeat/files/own_file.hpp"
+#include "heartbeat/base/files/own_file.hpp"
 
 #include <system_error>
 

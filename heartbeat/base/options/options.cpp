@@ -1,4 +1,4 @@
-#include "heartbeat/options/options.hpp"
+#include "heartbeat/base/options/options.hpp"
 
 #include <CLI/CLI.hpp>
 

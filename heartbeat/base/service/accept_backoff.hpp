@@ -2,7 +2,7 @@
 // spin.
 #pragma once
 
-#include "heartbeat/service/log_line.hpp"
+#include "heartbeat/base/service/log_line.hpp"
 
 #include <boost/asio/any_io_executor.hpp>
 #include <boost/asio/steady_timer.hpp>

@@ -1,10 +1,10 @@
-#include "heartbeat/reboot_reason/wall.hpp"
+#include "heartbeat/base/wall/wall.hpp"
 
 #include <fmt/format.h>
 
 #include <cstddef>
 
-namespace inquest::reboot_reason {
+namespace inquest {
 namespace {
 
 /// 2026-11-22T14:02:07, and what is left of the second.
@@ -102,4 +102,4 @@ std::optional<Wall> parse_wall(std::string_view written) {
            std::chrono::minutes(minutes) + std::chrono::seconds(seconds) + part - east;
 }
 
-}  // namespace inquest::reboot_reason
+}  // namespace inquest

@@ -1,4 +1,4 @@
-#include "heartbeat/files/other_process.hpp"
+#include "heartbeat/base/files/other_process.hpp"
 
 #include <sys/syscall.h>
 #include <unistd.h>

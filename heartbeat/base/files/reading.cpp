@@ -1,4 +1,4 @@
-#include "heartbeat/files/reading.hpp"
+#include "heartbeat/base/files/reading.hpp"
 
 #include "heartbeat/base/descriptor.hpp"
 #include "heartbeat/base/shortage.hpp"
