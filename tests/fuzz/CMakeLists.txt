@@ -81,7 +81,7 @@ target_compile_options(fuzz_readers PRIVATE -ffunction-sections -fdata-sections)
 target_link_options(fuzz_readers PRIVATE LINKER:--gc-sections,-z,start-stop-gc)
 
 fuzz_sources(replies dashboards/webd login_answer)
-fuzz_sources(replies heartbeat notifyd/server_words)
+fuzz_sources(replies heartbeat notify/daemon/server_words)
 fuzz_sources(replies heartbeat/api fields findings json_reader json_writer paths status vms)
 
 fuzz_sources(state_files heartbeat daemon/host/boot_file daemon/membership/start_files machine/marks

@@ -4,7 +4,7 @@
 #include "heartbeat/api/json.hpp"
 #include "heartbeat/api/status.hpp"
 #include "heartbeat/api/vms.hpp"
-#include "heartbeat/notifyd/server_words.hpp"
+#include "heartbeat/notify/daemon/server_words.hpp"
 #include "heartbeat/wire/bus/health_report.hpp"
 #include "heartbeat/wire/bus/history_message.hpp"
 #include "heartbeat/wire/bus/released_sentences.hpp"

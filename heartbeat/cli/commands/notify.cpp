@@ -31,7 +31,7 @@ namespace {
 constexpr const char* no_target_text =
     "no target is set, so no message is sent; see `inquest notify add --help`";
 
-/// The requests are listed in heartbeat/notifyd/requests.hpp.
+/// The requests are listed in heartbeat/notify/daemon/requests.hpp.
 Or<Json> ask_notifier(const Command& command, const std::string& request, int seconds) {
     const Descriptor socket =
         service::connected_socket(command.run / "notify.sock", {.patience = api::wait_max});

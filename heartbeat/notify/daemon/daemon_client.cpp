@@ -1,4 +1,4 @@
-#include "heartbeat/notifyd/daemon_client.hpp"
+#include "heartbeat/notify/daemon/daemon_client.hpp"
 
 #include "heartbeat/base/service/local_socket.hpp"
 

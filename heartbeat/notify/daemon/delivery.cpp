@@ -1,14 +1,14 @@
-#include "heartbeat/notifyd/delivery.hpp"
+#include "heartbeat/notify/daemon/delivery.hpp"
 
 #include "heartbeat/config/program_file.hpp"
+#include "heartbeat/notify/daemon/host_name.hpp"
+#include "heartbeat/notify/daemon/program.hpp"
+#include "heartbeat/notify/daemon/server_words.hpp"
+#include "heartbeat/notify/daemon/smtp.hpp"
+#include "heartbeat/notify/daemon/transfer.hpp"
 #include "heartbeat/notify/payload.hpp"
 #include "heartbeat/notify/target.hpp"
 #include "heartbeat/notify/tracker.hpp"
-#include "heartbeat/notifyd/host_name.hpp"
-#include "heartbeat/notifyd/program.hpp"
-#include "heartbeat/notifyd/server_words.hpp"
-#include "heartbeat/notifyd/smtp.hpp"
-#include "heartbeat/notifyd/transfer.hpp"
 
 #include <unistd.h>
 #include <vector>

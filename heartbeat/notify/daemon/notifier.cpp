@@ -1,13 +1,13 @@
-#include "heartbeat/notifyd/notifier.hpp"
+#include "heartbeat/notify/daemon/notifier.hpp"
 
 #include "heartbeat/base/files/own_file.hpp"
 #include "heartbeat/base/service/log_line.hpp"
 #include "heartbeat/base/service/shortage_watch.hpp"
 #include "heartbeat/core/node/transition.hpp"
 #include "heartbeat/health/host/asking.hpp"
+#include "heartbeat/notify/daemon/delivery.hpp"
 #include "heartbeat/notify/message.hpp"
 #include "heartbeat/notify/target.hpp"
-#include "heartbeat/notifyd/delivery.hpp"
 
 #include <fmt/format.h>
 

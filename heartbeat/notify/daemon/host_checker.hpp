@@ -3,7 +3,7 @@
 
 #include "heartbeat/api/client/client.hpp"
 #include "heartbeat/notify/check_schedule.hpp"
-#include "heartbeat/notifyd/run.hpp"
+#include "heartbeat/notify/daemon/run.hpp"
 
 #include <optional>
 #include <sys/types.h>

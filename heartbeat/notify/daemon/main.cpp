@@ -2,7 +2,7 @@
 #include "heartbeat/base/options/options.hpp"
 #include "heartbeat/base/service/log_line.hpp"
 #include "heartbeat/base/service/shortage_watch.hpp"
-#include "heartbeat/notifyd/run.hpp"
+#include "heartbeat/notify/daemon/run.hpp"
 
 #include <exception>
 

@@ -6,7 +6,7 @@
 #pragma once
 
 #include "heartbeat/base/descriptor.hpp"
-#include "heartbeat/notifyd/notifier.hpp"
+#include "heartbeat/notify/daemon/notifier.hpp"
 #include "heartbeat/wire/local/fence_line.hpp"
 
 #include <deque>

@@ -1,4 +1,4 @@
-#include "heartbeat/notifyd/transfer.hpp"
+#include "heartbeat/notify/daemon/transfer.hpp"
 
 #include "heartbeat/wire/bytes/sanitize.hpp"
 

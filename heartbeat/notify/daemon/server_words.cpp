@@ -1,4 +1,4 @@
-#include "heartbeat/notifyd/server_words.hpp"
+#include "heartbeat/notify/daemon/server_words.hpp"
 
 #include "heartbeat/wire/bytes/sanitize.hpp"
 

@@ -1,4 +1,4 @@
-#include "heartbeat/notifyd/program.hpp"
+#include "heartbeat/notify/daemon/program.hpp"
 
 #include "heartbeat/base/descriptor.hpp"
 #include "heartbeat/base/service/program_output.hpp"

@@ -1,8 +1,8 @@
-#include "heartbeat/notifyd/requests.hpp"
+#include "heartbeat/notify/daemon/requests.hpp"
 
 #include "heartbeat/base/service/local_socket.hpp"
 #include "heartbeat/base/shortage.hpp"
-#include "heartbeat/notifyd/program.hpp"
+#include "heartbeat/notify/daemon/program.hpp"
 
 #include <algorithm>
 #include <chrono>

@@ -2,9 +2,9 @@
 #pragma once
 
 #include "heartbeat/base/error.hpp"
+#include "heartbeat/notify/daemon/daemon_client.hpp"
+#include "heartbeat/notify/daemon/run.hpp"
 #include "heartbeat/notify/tracker.hpp"
-#include "heartbeat/notifyd/daemon_client.hpp"
-#include "heartbeat/notifyd/run.hpp"
 
 #include <nlohmann/json.hpp>
 

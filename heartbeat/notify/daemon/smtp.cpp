@@ -1,9 +1,9 @@
-#include "heartbeat/notifyd/smtp.hpp"
+#include "heartbeat/notify/daemon/smtp.hpp"
 
+#include "heartbeat/notify/daemon/host_name.hpp"
+#include "heartbeat/notify/daemon/server_words.hpp"
+#include "heartbeat/notify/daemon/transfer.hpp"
 #include "heartbeat/notify/payload.hpp"
-#include "heartbeat/notifyd/host_name.hpp"
-#include "heartbeat/notifyd/server_words.hpp"
-#include "heartbeat/notifyd/transfer.hpp"
 
 #include <chrono>
 #include <string_view>

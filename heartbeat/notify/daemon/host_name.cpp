@@ -1,4 +1,4 @@
-#include "heartbeat/notifyd/host_name.hpp"
+#include "heartbeat/notify/daemon/host_name.hpp"
 
 #include <algorithm>
 #include <array>

@@ -1,11 +1,11 @@
-#include "heartbeat/notifyd/run.hpp"
+#include "heartbeat/notify/daemon/run.hpp"
 
 #include "heartbeat/base/service/failure.hpp"
 #include "heartbeat/base/service/instance_lock.hpp"
 #include "heartbeat/base/service/log_line.hpp"
-#include "heartbeat/notifyd/host_checker.hpp"
-#include "heartbeat/notifyd/notifier.hpp"
-#include "heartbeat/notifyd/requests.hpp"
+#include "heartbeat/notify/daemon/host_checker.hpp"
+#include "heartbeat/notify/daemon/notifier.hpp"
+#include "heartbeat/notify/daemon/requests.hpp"
 
 #include <systemd/sd-daemon.h>
 

@@ -1,4 +1,4 @@
-#include "heartbeat/notifyd/host_checker.hpp"
+#include "heartbeat/notify/daemon/host_checker.hpp"
 
 #include "heartbeat/base/descriptor.hpp"
 #include "heartbeat/base/service/log_line.hpp"
