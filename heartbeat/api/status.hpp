@@ -6,7 +6,7 @@
 #include "heartbeat/api/vms.hpp"
 #include "heartbeat/api/word.hpp"
 #include "heartbeat/base/time.hpp"
-#include "heartbeat/core/cluster/cluster_state.hpp"
+#include "heartbeat/core/cluster/cluster_terms.hpp"
 #include "heartbeat/core/cluster/fence_readiness.hpp"
 #include "heartbeat/core/detector/verdict.hpp"
 #include "heartbeat/core/node/running_vms.hpp"

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "heartbeat/config/section.hpp"
-#include "heartbeat/core/cluster/cluster_state.hpp"
+#include "heartbeat/core/cluster/cluster_terms.hpp"
 #include "heartbeat/core/settings/config.hpp"
 #include "heartbeat/core/settings/recovery_policy.hpp"
 

@@ -1,5 +1,4 @@
 // Which nodes are missing, and which ones take no VMs.
-#include "heartbeat/core/cluster/token_rules.hpp"
 #include "heartbeat/core/settings/level.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
 #include "heartbeat/health/rules.hpp"

@@ -8,7 +8,7 @@
 // Pure.
 #pragma once
 
-#include "heartbeat/core/cluster/cluster_state.hpp"
+#include "heartbeat/core/cluster/cluster_terms.hpp"
 
 #include <tl/expected.hpp>
 

@@ -4,6 +4,7 @@
 #include "heartbeat/cli/arguments/command_line.hpp"
 #include "heartbeat/cli/client/conversation.hpp"
 #include "heartbeat/cli/client/waiting.hpp"
+#include "heartbeat/core/cluster/entry_refusal.hpp"
 
 #include <cstdint>
 #include <initializer_list>

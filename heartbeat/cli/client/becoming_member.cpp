@@ -9,7 +9,7 @@
 #include "heartbeat/cli/text/status_text.hpp"
 #include "heartbeat/config/here.hpp"
 #include "heartbeat/config/reader.hpp"
-#include "heartbeat/core/cluster/cluster_state.hpp"
+#include "heartbeat/core/cluster/cluster_terms.hpp"
 
 #include <fmt/format.h>
 

@@ -1,7 +1,7 @@
 #include "heartbeat/cli/client/confirming.hpp"
 
 #include "heartbeat/cli/client/conversation.hpp"
-#include "heartbeat/core/cluster/cluster_state.hpp"
+#include "heartbeat/core/cluster/cluster_terms.hpp"
 
 #include <algorithm>
 #include <cstdlib>

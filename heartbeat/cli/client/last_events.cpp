@@ -4,7 +4,7 @@
 #include "heartbeat/cli/client/event_reading.hpp"
 #include "heartbeat/cli/text/event_text.hpp"
 #include "heartbeat/cli/text/reply.hpp"
-#include "heartbeat/core/cluster/cluster_state.hpp"
+#include "heartbeat/core/cluster/cluster_terms.hpp"
 #include "heartbeat/core/node/transition.hpp"
 
 #include <algorithm>

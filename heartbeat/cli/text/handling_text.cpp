@@ -1,6 +1,6 @@
 #include "heartbeat/cli/text/handling_text.hpp"
 
-#include "heartbeat/core/cluster/cluster_state.hpp"
+#include "heartbeat/core/cluster/cluster_terms.hpp"
 
 #include <algorithm>
 #include <array>

@@ -6,6 +6,7 @@
 #pragma once
 
 #include "heartbeat/base/words.hpp"
+#include "heartbeat/core/cluster/cluster_terms.hpp"
 #include "heartbeat/core/cluster/entry_refusal.hpp"
 #include "heartbeat/core/cluster/fence_attempt.hpp"
 #include "heartbeat/core/cluster/mute.hpp"
@@ -28,79 +29,12 @@
 
 namespace inquest {
 
-inline constexpr std::size_t name_bytes_max = 63;
-/// The longest IPv6 address as text.
-inline constexpr std::size_t address_bytes_max = 45;
-inline constexpr std::size_t cluster_key_bytes = 32;
-/// The signing key and its predecessor. The bus supports only two.
-inline constexpr std::size_t agreed_keys_max = 2;
 /// The newest removed members are kept.
 inline constexpr std::size_t tombstones_max = 256;
 /// The newest requests are kept, so that none takes effect twice.
 inline constexpr std::size_t requests_max = 128;
 /// The newest quorum recoveries are kept.
 inline constexpr std::size_t recoveries_max = 8;
-
-/// Random, chosen by `inquest init`. It tells two clusters of the same name apart.
-using ClusterUuid = std::array<std::byte, 16>;
-
-/// A random id of the machine that owns a state folder; 0: unknown.
-using MachineId = Strong<std::uint64_t, struct MachineIdTag>;
-/// A digest of a machine's firmware UUID and network cards; 0: unknown.
-using HardwareId = Strong<std::uint64_t, struct HardwareIdTag>;
-/// A digest of a BMC's GUID; 0: unknown.
-using BmcIdentity = Strong<std::uint64_t, struct BmcIdentityTag>;
-
-/// A random id, chosen by the requester; 0: none.
-using RequestId = Strong<std::uint64_t, struct RequestIdTag>;
-
-/// A key's number in cluster.keys and in each beat, 1..255.
-using KeyNumber = Strong<std::uint8_t, struct KeyNumberTag>;
-
-/// The one-way hash of a secret.
-using SecretDigest = std::array<std::byte, 16>;
-
-enum class Vote : std::uint8_t { no, yes };
-enum class Maintenance : std::uint8_t { off, on };
-enum class Armed : std::uint8_t { no, yes };
-
-/// What a boot has committed about the end of its lease (docs/internals/safety.md).
-enum class Enforcement : std::uint8_t {
-    on,       ///< without a lease it stops its VMs, backed by its watchdog
-    unknown,  ///< it may have stopped enforcing, or may not have begun again
-    off,      ///< it has stopped enforcing, since the last `disarm`
-};
-inline constexpr std::size_t enforcements = 3;
-
-/// The replicated settings of a path. Its PathId is its index in the list, and never changes.
-struct AgreedPath {
-    std::string name;
-    PathKind kind = PathKind::udp;
-    std::string fate;  ///< the config key for its failure domain, such as a switch
-    std::uint16_t port = 0;
-    Switched admin = Switched::on;
-
-    friend bool operator==(const AgreedPath&, const AgreedPath&) = default;
-};
-
-/// A member's address on a path.
-struct PathAddress {
-    PathId path;
-    std::string address;
-
-    friend bool operator==(const PathAddress&, const PathAddress&) = default;
-};
-
-/// Why fencing of a condemned incarnation is on hold (FenceRateLimit). The command `inquest
-/// release` lifts a hold; it has nothing to do with an owner's release of a VM.
-enum class Hold : std::uint8_t {
-    none,
-    too_many,   ///< more nodes than the limit are missing at once
-    same_fate,  ///< another missing node is in its failure domain (FenceTopology::fate)
-    storm,      ///< the limit of fencings within the window is reached
-};
-inline constexpr std::size_t holds = 4;
-
 /// All storages that devices can cover.
 inline constexpr std::size_t fenced_storages_max = fence_devices_max * fence_covers_max;
 
@@ -137,64 +71,6 @@ struct Condemnation {  // NOLINT(clang-analyzer-optin.performance.Padding): at m
 
     friend bool operator==(const Condemnation&, const Condemnation&) = default;
 };
-
-/// The newest request to power a member on (power_on_rules.hpp).
-struct PowerOn {
-    enum class Stage : std::uint8_t {
-        requested,  ///< by an administrator
-        ordered,    ///< the devices may act
-        done,
-        failed,
-    };
-    Stage stage = Stage::requested;
-    std::uint64_t index = 0;  ///< of the entry that requested it, and then of its order
-    MemberId by;              ///< the member that runs the devices
-    std::string user{};       ///< empty: automatic
-    std::string why{};        ///< of a failure
-
-    friend bool operator==(const PowerOn&, const PowerOn&) = default;
-};
-
-constexpr std::string_view word(PowerOn::Stage stage) {
-    switch (stage) {
-        case PowerOn::Stage::requested: return "requested";
-        case PowerOn::Stage::ordered: return "ordered";
-        case PowerOn::Stage::done: return "done";
-        case PowerOn::Stage::failed: return "failed";
-    }
-    return "?";
-}
-
-/// Evidence that a power device does not switch this member (contradiction_rules.hpp).
-struct Contradiction {
-    enum class Evidence : std::uint8_t {
-        says_off,        ///< its whole fence level, while the member was heard
-        other_identity,  ///< than that of the member's own BMC
-        false_fence,     ///< the member has outlived its power-off
-        other_silent,    ///< another member fell silent at its order
-    };
-
-    std::string device;
-    Evidence evidence = Evidence::says_off;
-    std::uint64_t index = 0;    ///< of its last change
-    bool is_repaired = false;   ///< changed or confirmed, so that it only has to say "on"
-    BmcIdentity reported{};     ///< the other identity
-    std::vector<VmUuid> vms{};  ///< that may have run twice
-
-    std::vector<MemberId> silenced{};  ///< of other_silent
-
-    friend bool operator==(const Contradiction&, const Contradiction&) = default;
-};
-
-constexpr std::string_view word(Contradiction::Evidence evidence) {
-    switch (evidence) {
-        case Contradiction::Evidence::says_off: return "says-off";
-        case Contradiction::Evidence::other_identity: return "other-identity";
-        case Contradiction::Evidence::false_fence: return "false-fence";
-        case Contradiction::Evidence::other_silent: return "other-silent";
-    }
-    return "?";
-}
 
 /// A contradiction whose device or member has left the configuration.
 struct FormerContradiction {
@@ -305,13 +181,6 @@ struct Recovery {
     friend bool operator==(const Recovery&, const Recovery&) = default;
 };
 
-struct AgreedKey {
-    KeyNumber number;
-    std::array<std::byte, cluster_key_bytes> key{};
-
-    friend bool operator==(const AgreedKey&, const AgreedKey&) = default;
-};
-
 /// The result of a request.
 struct HandledRequest {
     RequestId id;
@@ -373,9 +242,5 @@ struct ClusterState {
 /// The core's configuration. Its hash covers only its content, so members that have applied the
 /// same entries have the same hash.
 ClusterConfig configuration(const ClusterState& state);
-
-inline bool name_fits(const std::string& name) {
-    return !name.empty() && name.size() <= name_bytes_max;
-}
 
 }  // namespace inquest

@@ -1,5 +1,6 @@
 #include "heartbeat/core/cluster/fence_readiness.hpp"
 
+#include "heartbeat/core/cluster/cluster_state.hpp"
 #include "heartbeat/core/cluster/contradiction_rules.hpp"
 
 #include <algorithm>

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "heartbeat/base/words.hpp"
-#include "heartbeat/core/cluster/cluster_state.hpp"
+#include "heartbeat/core/cluster/cluster_terms.hpp"
 
 #include <cstdint>
 #include <span>
@@ -11,6 +11,8 @@
 #include <string_view>
 
 namespace inquest {
+
+struct AgreedMember;
 
 enum class FenceReadiness : std::uint8_t {
     unplanned,    ///< nothing but a person's word would switch it off, and no plan says otherwise

@@ -1,5 +1,6 @@
 #include "heartbeat/core/cluster/service_options.hpp"
 
+#include "heartbeat/core/cluster/cluster_state.hpp"
 #include "heartbeat/core/cluster/vm_options.hpp"
 
 #include <fmt/format.h>
@@ -120,6 +121,10 @@ OnStorageLoss on_storage_loss(const ClusterState& state, const GuardedVm& vm) {
 OnNetworkLoss on_network_loss(const ClusterState& state, const GuardedVm& vm) {
     return service_options(vm.settings)
         .on_network_loss.value_or(recovery_policy(state).on_network_loss);
+}
+
+RecoveryPolicy recovery_policy(const ClusterState& state) {
+    return state.recovery.value_or(RecoveryPolicy{});
 }
 
 }  // namespace inquest

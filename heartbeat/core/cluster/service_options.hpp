@@ -3,7 +3,7 @@
 // (vm_options.hpp).
 #pragma once
 
-#include "heartbeat/core/cluster/cluster_state.hpp"
+#include "heartbeat/core/cluster/vm_state.hpp"
 
 #include <chrono>
 #include <optional>
@@ -11,6 +11,8 @@
 #include <vector>
 
 namespace inquest {
+
+struct ClusterState;
 
 inline constexpr std::size_t start_dependencies_max = 16;
 inline constexpr std::size_t preferred_nodes_max = 16;
@@ -45,8 +47,6 @@ void set_preferred_nodes(VmSettings& settings, const std::vector<MemberId>& node
 OnStorageLoss on_storage_loss(const ClusterState& state, const GuardedVm& vm);
 OnNetworkLoss on_network_loss(const ClusterState& state, const GuardedVm& vm);
 
-inline RecoveryPolicy recovery_policy(const ClusterState& state) {
-    return state.recovery.value_or(RecoveryPolicy{});
-}
+RecoveryPolicy recovery_policy(const ClusterState& state);
 
 }  // namespace inquest

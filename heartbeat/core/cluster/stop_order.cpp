@@ -1,5 +1,6 @@
 #include "heartbeat/core/cluster/stop_order.hpp"
 
+#include "heartbeat/core/cluster/cluster_state.hpp"
 #include "heartbeat/core/cluster/service_options.hpp"
 #include "heartbeat/core/cluster/vm_startup.hpp"
 

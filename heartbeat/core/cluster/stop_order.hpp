@@ -2,7 +2,7 @@
 // start order. `--priority` does not say what needs what, so it delays no shutdown.
 #pragma once
 
-#include "heartbeat/core/cluster/cluster_state.hpp"
+#include "heartbeat/core/cluster/vm_state.hpp"
 
 #include <cstdint>
 #include <map>
@@ -10,6 +10,8 @@
 #include <vector>
 
 namespace inquest {
+
+struct ClusterState;
 
 struct StoppingGuest {
     VmUuid uuid{};

@@ -16,9 +16,6 @@ inline constexpr Level keyless_token_level = 5;
 /// A join that begins just before its token expires has this long to reach the cluster.
 inline constexpr std::int64_t token_grace_seconds = 20;
 
-/// The reason that `inquest status` gives for such a node.
-inline constexpr const char* expired_invitation_reason = "its invitation has expired";
-
 /// Notes that a token holds all present keys. Below level 4 the state cannot store that.
 void note_token(ClusterState& state);
 /// For the step to level 4. Earlier levels kept no record, so any invitation counts.

@@ -7,6 +7,7 @@
 #include "heartbeat/base/ids.hpp"
 #include "heartbeat/base/time.hpp"
 #include "heartbeat/base/words.hpp"
+#include "heartbeat/core/cluster/cluster_terms.hpp"
 #include "heartbeat/core/cluster/vm_definition.hpp"
 #include "heartbeat/core/settings/level.hpp"
 
@@ -41,8 +42,6 @@ inline constexpr std::size_t vm_option_value_bytes_max = 255;
 
 /// The end of the year 9999. A later timestamp is malformed.
 inline constexpr std::int64_t wall_seconds_max = 253'402'300'799;
-
-using VmUuid = std::array<std::byte, 16>;
 
 /// What happens to the VM when its node loses the lease.
 enum class OnIsolation : std::uint8_t {

@@ -2,7 +2,7 @@
 // The caller wipes every text that holds a key.
 #pragma once
 
-#include "heartbeat/core/cluster/cluster_state.hpp"
+#include "heartbeat/core/cluster/cluster_terms.hpp"
 #include "heartbeat/wire/bytes/keys.hpp"
 
 #include <tl/expected.hpp>

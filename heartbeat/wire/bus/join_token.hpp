@@ -8,6 +8,7 @@
 #pragma once
 
 #include "heartbeat/core/cluster/cluster_state.hpp"
+#include "heartbeat/wire/bytes/keys.hpp"
 
 #include <tl/expected.hpp>
 
@@ -18,8 +19,6 @@
 #include <string_view>
 
 namespace inquest::wire {
-
-using Secret = std::array<std::byte, 16>;
 
 struct JoinToken {
     MemberId member;                   ///< the invited member

@@ -9,7 +9,7 @@
 //   reply    "INL", version 1, cluster tag, member, public key, outcome, box, MAC
 #pragma once
 
-#include "heartbeat/core/cluster/cluster_state.hpp"
+#include "heartbeat/core/cluster/cluster_terms.hpp"
 #include "heartbeat/wire/bytes/digest.hpp"
 #include "heartbeat/wire/bytes/packing.hpp"
 

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "heartbeat/core/cluster/cluster_entry.hpp"
-#include "heartbeat/core/cluster/cluster_state.hpp"
+#include "heartbeat/core/cluster/cluster_terms.hpp"
 #include "heartbeat/wire/bus/disk_report.hpp"
 #include "heartbeat/wire/bus/startup_fields.hpp"
 #include "heartbeat/wire/bytes/packing.hpp"

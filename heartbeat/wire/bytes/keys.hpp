@@ -24,6 +24,9 @@
 
 namespace inquest::wire {
 
+/// The one-time secret of an invitation.
+using Secret = std::array<std::byte, 16>;
+
 /// A key's number in cluster.keys and in each beat, 1..255.
 using KeyId = Strong<std::uint8_t, struct KeyIdTag>;
 

@@ -35,7 +35,9 @@
 //   {"kind":"notified","target":"mail","topics":".."}
 #pragma once
 
-#include "heartbeat/core/cluster/cluster_state.hpp"
+#include "heartbeat/core/cluster/cluster_terms.hpp"
+#include "heartbeat/core/cluster/mute.hpp"
+#include "heartbeat/core/cluster/notification.hpp"
 #include "heartbeat/core/cluster/vm_options.hpp"
 #include "heartbeat/core/cluster/vm_state.hpp"
 

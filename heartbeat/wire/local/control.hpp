@@ -7,7 +7,7 @@
 
 #include "heartbeat/base/time.hpp"
 #include "heartbeat/base/words.hpp"
-#include "heartbeat/wire/bus/join_token.hpp"
+#include "heartbeat/wire/bytes/keys.hpp"
 #include "heartbeat/wire/local/change.hpp"
 #include "heartbeat/wire/local/recovery.hpp"
 

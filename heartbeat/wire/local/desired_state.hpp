@@ -7,7 +7,7 @@
 
 #include "heartbeat/base/ids.hpp"
 #include "heartbeat/base/time.hpp"
-#include "heartbeat/core/cluster/cluster_state.hpp"
+#include "heartbeat/core/cluster/cluster_terms.hpp"
 #include "heartbeat/core/cluster/vm_state.hpp"
 #include "heartbeat/wire/bus/disk_report.hpp"
 #include "heartbeat/wire/local/migration_path.hpp"

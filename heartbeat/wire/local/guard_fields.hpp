@@ -2,7 +2,7 @@
 // module. A new field goes at the end, behind a test of the level.
 #pragma once
 
-#include "heartbeat/core/cluster/cluster_state.hpp"
+#include "heartbeat/core/cluster/cluster_terms.hpp"
 #include "heartbeat/core/cluster/service_options.hpp"
 #include "heartbeat/core/cluster/vm_options.hpp"
 #include "heartbeat/wire/bus/memory_fields.hpp"
