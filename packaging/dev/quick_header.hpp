@@ -2,16 +2,11 @@
 // they instantiate once the templates that most modules would instantiate again.
 #pragma once
 
-#include "heartbeat/agreement/agreement.hpp"
-#include "heartbeat/config/host_config.hpp"
-#include "heartbeat/core/cluster/cluster_entry.hpp"
-#include "heartbeat/core/cluster/cluster_state.hpp"
-#include "heartbeat/core/node/node.hpp"
-#include "heartbeat/placement/plans.hpp"
-#include "heartbeat/wire/bytes/keys.hpp"
-#include "heartbeat/wire/local/control.hpp"
-#include "heartbeat/wire/local/fence_line.hpp"
-#include "heartbeat/wire/local/guard_line.hpp"
+// Of our own headers it has only those that hardly ever change.
+#include "heartbeat/base/fixed_vector.hpp"
+#include "heartbeat/base/ids.hpp"
+#include "heartbeat/base/time.hpp"
+#include "heartbeat/base/words.hpp"
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/posix/stream_descriptor.hpp>
@@ -126,8 +121,7 @@ inline void use_all() {
     read_json<nlohmann::ordered_json>(write_json<nlohmann::ordered_json>({}, {}));
     use_vectors<std::string, std::string_view, std::uint8_t, std::byte, MemberId>();
     use_values<std::map<std::string, std::string>, std::set<std::string>,
-               std::optional<std::string>, ClusterState, ClusterEntry, wire::Request,
-               wire::GuardStatus, wire::DesiredState, wire::Preflight, config::HostConfig>();
+               std::optional<std::string>>();
 }
 
 }  // namespace inquest::precompiled
