@@ -94,9 +94,9 @@ inline ClusterEntry asked(ClusterEntry::Body body) {
     return said;
 }
 
-/// A state and the place of its next entry.
+/// A state that entries are applied to.
 struct Told {
-    ClusterState state;
+    ClusterState state{.level = supported_level};
 
     EntryRefusal tell(const ClusterEntry& said) {
         const EntryRefusal expected = check(state, said);
@@ -108,12 +108,15 @@ struct Told {
     void accept(ClusterEntry::Body body) { REQUIRE(word(tell(std::move(body))) == "accepted"); }
 };
 
-/// Every member reads the newest rules, and they count from now on.
-inline void raise_level(Told& told) { told.accept(LevelSet{supported_level, "0.2"}); }
+/// Finishes the upgrade of a cluster that began at an old level.
+inline void raise_level(Told& told) {
+    if (told.state.level < supported_level) told.accept(LevelSet{supported_level, "0.6"});
+}
 
-/// Members 1..count have joined and vote, as far as five do.
-inline Told cluster_of(int count) {
+/// Members 1..count have joined, and up to five vote. Name a level only to test its old rules.
+inline Told cluster_of(int count, Level level = supported_level) {
     Told told;
+    told.state.level = level;
     for (const ClusterEntry& said : founding()) REQUIRE(told.tell(said) == EntryRefusal::none);
     for (int number = 2; number <= count; ++number) {
         told.accept(Invited{newcomer(number)});

@@ -28,8 +28,8 @@ inline FenceTopology plan(std::initializer_list<const char*> levels) {
 
 /// So many members, armed and booted. Member 3 has a BMC, and shares two power strips and a storage
 /// switch with nobody; it has no levels yet.
-inline Told fenced_cluster(int count = 3) {
-    Told told = cluster_of(count);
+inline Told fenced_cluster(int count = 3, Level level = supported_level) {
+    Told told = cluster_of(count, level);
     told.accept(ArmedSet{Armed::yes});
     for (int number = 1; number <= count; ++number)
         told.accept(IncarnationBegun{id(number), Incarnation(4), 40U});
@@ -87,6 +87,11 @@ inline FenceResultRecorded answer(const Told& told, int task, MemberId by,
             .by = by,
             .result = result,
             .why = result == FenceStatus::done ? "" : "the device does not answer"};
+}
+
+/// The member stays silent after a device's "off", which makes that answer a receipt.
+inline void check_silence(Told& told, int member = 3) {
+    told.accept(PowerOffChecked{id(member), condemnation(told, member).power_index, 1s});
 }
 
 }  // namespace inquest::test

@@ -9,8 +9,8 @@ namespace inquest::test {
 
 /// `san` covers vm1, and does not cover vm2, which has no owner.
 struct ProofCluster : VmsTold {
-    explicit ProofCluster(const FenceTopology& levels, Level level = 4) {
-        told.accept(LevelSet{level, "0"});
+    explicit ProofCluster(const FenceTopology& levels, Level level = supported_level)
+        : VmsTold(3, level) {
         FenceDevice san = *told.state.device("san");
         san.covers = {"nfs:san"};
         told.accept(FenceDeviceSet{san});

@@ -42,7 +42,8 @@ inline VmFailed failed(int vm, int member, std::int64_t wall_seconds,
 struct VmsTold {
     Told told;
 
-    explicit VmsTold(int members = 3) : told(fenced_cluster(members)) {
+    explicit VmsTold(int members = 3, Level level = supported_level)
+        : told(fenced_cluster(members, level)) {
         for (int number = 1; number <= members; ++number) enforce(number);
     }
     void enforce(int number, std::uint32_t boot = 4) {
@@ -79,8 +80,8 @@ struct VmsTold {
 };
 
 /// vm1 belongs to n3's boot 4 under epoch 1.
-inline VmsTold owned_by_n3() {
-    VmsTold guests;
+inline VmsTold owned_by_n3(Level level = supported_level) {
+    VmsTold guests(3, level);
     guests.accept(guarded(1));
     guests.accept(given(1, 3));
     return guests;
