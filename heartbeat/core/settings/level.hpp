@@ -6,31 +6,9 @@
 // entries keep the old rules, also on replay. A member that meets a level above its own takes no
 // part until it is upgraded (agreement/agreement.hpp).
 //
-//   level  since   what changed
-//       0  0.1     the first version; its members report no level
-//       1  0.2     a boot belongs to a machine; VMs are known by their disks, and a storage fence
-//                  frees those alone whose disks it covers; a VM's definition follows its owner;
-//                  a condemnation has a cause; fence.window counts by the coordinator's stopwatch;
-//                  addresses change; a VM has a shutdown timeout
-//       2  0.3     higher limits: see limits_at()
-//       3  0.4     a request takes effect at most once, and its refusal is an entry; unfencing is
-//                  committed first; an abandoned order delays an acquittal; a VM has options and
-//                  up to 256 disks; a move can be conditional; one node keeps an unguarded VM;
-//                  a move can be live only, and its owner ends it; a missing disk and a manual
-//                  action use up no restart; longer names and definitions; overcommit has a limit;
-//                  fence levels run side by side; a panic ends the wait of condemn_after;
-//                  the cluster moves VMs and powers hosts on by its recovery policy
-//       4  0.5     a contradicted power device gets no order and gives no receipt; an unproven
-//                  storage cut outlives its member; hosts report needed members, unreadable disks;
-//                  a heartbeat says that its sender is stranded, which can condemn it;
-//                  a fence for lost storage is automatic, and holds no other fence; moves for lost
-//                  storage have no hourly limit, and failed uplink moves and evacuations use none;
-//                  the recovery policy can mend bonds, and restart a VM for a lost uplink;
-//                  a health check has its own restarts; a stricter restart limit stops no VM;
-//                  an owner reports how far a start has come; a VM lists its failed targets;
-//                  a change of a VM names the settings that it is based on;
-//                  an invitation has an expiry, and the keys that tokens hold are replaced
-//       5  0.6     docs/reference/upgrade.md lists its rules
+// A running node knows two levels: the last release's and its own. Older ones matter only where
+// stored data is decoded (wire/bus) or applied (core/cluster). Until such a ledger has risen to
+// oldest_running_level, no node acts on it (Replica::awaits_rise).
 #pragma once
 
 #include "heartbeat/base/ids.hpp"
@@ -45,6 +23,8 @@ using Level = std::uint8_t;
 
 /// The newest level that this program reads.
 inline constexpr Level supported_level = 5;
+/// The level of the last release, the only one that runs beside this program.
+inline constexpr Level oldest_running_level = 4;
 
 /// The most that a cluster may have.
 struct ClusterLimits {

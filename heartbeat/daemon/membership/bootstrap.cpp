@@ -1,6 +1,7 @@
 #include "heartbeat/daemon/membership/bootstrap.hpp"
 
 #include "heartbeat/base/files/own_file.hpp"
+#include "heartbeat/core/cluster/cluster_rules.hpp"
 #include "heartbeat/daemon/membership/recovering.hpp"
 #include "heartbeat/wire/bus/agreed_keys.hpp"
 #include "heartbeat/wire/bus/cluster_codec.hpp"
@@ -48,8 +49,8 @@ AgreedMember founder(const config::HostConfig& here) {
     return member;
 }
 
-std::vector<ClusterEntry::Body> first_sentences(const config::HostConfig& here,
-                                                const ClusterUuid& uuid, std::string_view keys) {
+std::vector<ClusterEntry::Body> founding_entries(const config::HostConfig& here,
+                                                 const ClusterUuid& uuid, std::string_view keys) {
     std::vector<ClusterEntry::Body> bodies;
     bodies.emplace_back(Founded{here.cluster.name, uuid, here.cluster.timing});
     for (std::size_t position = 0; position < here.cluster.paths.size(); ++position)
@@ -127,22 +128,13 @@ tl::expected<LedgerStart, std::string> open(const fs::path& state, const config:
 
 ledger::Restored founding(const config::HostConfig& here, const ClusterUuid& uuid,
                           std::string_view keys, std::int64_t wall_seconds) {
-    ledger::Voters voters;
-    voters.push_back(here.self);
-    ledger::Restored restored = ledger::beginning(voters);
-    restored.term = ledger::Term(1);
-    restored.vote = here.self;
-    for (ClusterEntry::Body& body : first_sentences(here, uuid, keys)) {
+    ClusterState state;
+    for (ClusterEntry::Body& body : founding_entries(here, uuid, keys)) {
         ClusterEntry entry{.asked_by = here.self, .wall_seconds = wall_seconds};
         entry.body = std::move(body);
-        restored.entries.push_back({.index = ledger::Index(restored.entries.size() + 1),
-                                    .term = restored.term,
-                                    .kind = ledger::EntryKind::command,
-                                    .members = {},
-                                    .bytes = wire::encode(entry)});
+        apply(state, state.index + 1, entry, wire::encode(entry));
     }
-    restored.commit = ledger::Index(restored.entries.size());
-    return restored;
+    return ledger_of_one(state, here.self, ledger::Term(1));
 }
 
 tl::expected<LedgerStart, std::string> begin_membership(const fs::path& state, const Identity& boot,

@@ -42,8 +42,8 @@ using Begin = std::variant<BeginFounding, BeginJoining, BeginRestoring>;
 /// Parses the contents of STATE/begin.
 tl::expected<Begin, std::string> parse_begin(std::string_view text);
 
-/// The first entries of a cluster whose only member is this node, as its files describe it. `keys`
-/// is the text of cluster.keys. `wall_seconds` is the timestamp of each entry.
+/// The ledger of a new cluster whose only member is this node, as its files describe it: a snapshot
+/// at supported_level, without entries. `keys` is the text of cluster.keys.
 ledger::Restored founding(const config::HostConfig& here, const ClusterUuid& uuid,
                           std::string_view keys, std::int64_t wall_seconds);
 

@@ -129,31 +129,36 @@ tl::expected<ClusterState, std::string> whole_state(MemberId self, ledger::Resto
     return agreement->state();
 }
 
+ledger::Restored ledger_of_one(const ClusterState& state, MemberId self, ledger::Term term) {
+    ledger::Voters voters;
+    voters.push_back(self);
+    ledger::Restored begun = ledger::beginning(voters);
+    begun.term = term;
+    begun.vote = self;
+    begun.commit = ledger::Index(state.index);
+    begun.snapshot.index = begun.commit;
+    begun.snapshot.term = term;
+    begun.snapshot.bytes = wire::encode(state);
+    return begun;
+}
+
 tl::expected<ledger::Restored, EntryRefusal> new_generation(const ClusterState& base,
                                                             ledger::Term term,
                                                             const Recovered& recovered) {
     ClusterEntry entry{.asked_by = recovered.survivor, .wall_seconds = recovered.wall_seconds};
     ClusterState state = base;
-    // Only level 4 records the wait for the old leases. As the only member, this node would raise
-    // the level right after the recovery anyway.
-    if (state.level < supported_level && !state.vms.list.empty()) {
-        entry.body = LevelSet{supported_level, std::string(first_version_of(supported_level))};
+    // The survivor is a majority and every member at once. Older levels would not record the wait
+    // for the old leases.
+    for (const auto level : {oldest_running_level, supported_level}) {
+        if (state.level >= level) continue;
+        entry.body = LevelSet{level, std::string(first_version_of(level))};
         const EntryRefusal refusal = apply(state, state.index + 1, entry, wire::encode(entry));
         if (refusal != EntryRefusal::none) return tl::unexpected(refusal);
     }
     entry.body = recovered;
     const EntryRefusal refusal = apply(state, state.index + 1, entry, wire::encode(entry));
     if (refusal != EntryRefusal::none) return tl::unexpected(refusal);
-    ledger::Voters voters;
-    voters.push_back(recovered.survivor);
-    ledger::Restored begun = ledger::beginning(voters);
-    begun.term = term;
-    begun.vote = recovered.survivor;
-    begun.commit = ledger::Index(state.index);
-    begun.snapshot.index = begun.commit;
-    begun.snapshot.term = term;
-    begun.snapshot.bytes = wire::encode(state);
-    return begun;
+    return ledger_of_one(state, recovered.survivor, term);
 }
 
 tl::expected<Recovering, std::string> recover(const fs::path& state, const Identity& identity,

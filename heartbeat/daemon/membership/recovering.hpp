@@ -56,6 +56,9 @@ std::filesystem::path restore_file(const std::filesystem::path& state);
 /// may have committed them.
 tl::expected<ClusterState, std::string> whole_state(MemberId self, ledger::Restored restored);
 
+/// A ledger whose snapshot is `state`, and whose only voter is `self`.
+ledger::Restored ledger_of_one(const ClusterState& state, MemberId self, ledger::Term term);
+
 /// A ledger that continues from `base` with the recovered member alone, or the rules' refusal.
 tl::expected<ledger::Restored, EntryRefusal> new_generation(const ClusterState& base,
                                                             ledger::Term term,

@@ -6,6 +6,7 @@
 #include "heartbeat/config/reader.hpp"
 #include "heartbeat/daemon/membership/asked_changes.hpp"
 #include "heartbeat/wire/bus/agreed_keys.hpp"
+#include "heartbeat/wire/bus/cluster_codec.hpp"
 #include "tests/unit/store/files.hpp"
 
 #include <doctest/doctest.h>
@@ -98,6 +99,12 @@ TEST_CASE("the first entries make a cluster of one member as its files describe 
     REQUIRE(state.keys.size() == 1);
     CHECK(state.keys == wire::agreed_keys(keys_file));
     CHECK(state.key_waiting == KeyNumber{});
+}
+
+TEST_CASE("a new cluster stores nothing at an old level") {
+    const ledger::Restored begun = founding(here(), ClusterUuid{}, keys_file, some_time);
+    CHECK(begun.entries.empty());
+    CHECK(wire::level_of_state(begun.snapshot.bytes) == supported_level);
 }
 
 TEST_CASE("a node without a word of a ledger has none, and makes none") {

@@ -139,7 +139,8 @@ TEST_SUITE("daemon: recovering") {
         REQUIRE(begun.has_value());
         CHECK(begun->term == ledger::Term(6));
         CHECK(begun->vote == MemberId(1));
-        CHECK(begun->snapshot.index == ledger::Index(19));
+        // The rises to levels 4 and 5 come before the recovery.
+        CHECK(begun->snapshot.index == ledger::Index(21));
         CHECK(begun->commit == begun->snapshot.index);
         CHECK(begun->entries.empty());
         const auto& voters = begun->snapshot.membership.now.voters;
@@ -147,7 +148,7 @@ TEST_SUITE("daemon: recovering") {
         CHECK(voters[0] == MemberId(1));
         const auto after = wire::decode_state(begun->snapshot.bytes);
         REQUIRE(after.has_value());
-        CHECK(after->index == 19);
+        CHECK((after->index == 21 && after->level == supported_level));
         CHECK(after->keys[0] == key);
         CHECK_FALSE(new_generation(*base, ledger::Term(6), {.generation = 4}).has_value());
     }
