@@ -78,16 +78,12 @@ void check_report(Input input) {
     if (const auto read = wire::decode_release(bytes))
         INQUEST_ASSERT(std::ranges::equal(wire::encode_release(*read), bytes));
     if (const auto read = wire::decode_hypervisor_report(bytes)) {
-        for (const Level level : {Level{3}, supported_level}) {
-            for (const wire::Bytes& body : encode(*read, level))
-                INQUEST_ASSERT(wire::decode_hypervisor_report(body).has_value());
-        }
+        for (const wire::Bytes& body : encode(*read))
+            INQUEST_ASSERT(wire::decode_hypervisor_report(body).has_value());
     }
     if (const auto read = wire::decode_disk_report(bytes)) {
-        for (const Level level : {Level{3}, supported_level}) {
-            for (const wire::Bytes& body : encode(*read, level))
-                INQUEST_ASSERT(wire::decode_disk_report(body).has_value());
-        }
+        for (const wire::Bytes& body : encode(*read))
+            INQUEST_ASSERT(wire::decode_disk_report(body).has_value());
     }
 }
 

@@ -53,9 +53,8 @@ void VmExchange::publish(const wire::DiskReport& disks) {
         filter_.filter(reports_.status(port_.state().level), read_clocks().now);
     vm_view_.take(port_.identity().self, report, read_clocks().now);
     vm_view_.take_disk_report(port_.identity().self, disks, read_clocks().now);
-    std::vector<wire::Bytes> bodies = wire::encode(report, port_.state().level);
-    for (wire::Bytes& body : wire::encode(disks, port_.state().level))
-        bodies.push_back(std::move(body));
+    std::vector<wire::Bytes> bodies = wire::encode(report);
+    for (wire::Bytes& body : wire::encode(disks)) bodies.push_back(std::move(body));
     for (const wire::Bytes& body : bodies) {
         port_.broadcast(bus::Kind::guests, body);
     }
@@ -89,7 +88,7 @@ void VmExchange::report_missing_guard() {
         .error = is_absent ? wire::guard_absent : wire::guard_silent,
         .error_kind = is_absent ? wire::HostError::no_guard : wire::HostError::silent_guard};
     vm_view_.take(port_.identity().self, report, now);
-    const wire::Bytes body = wire::encode(report, port_.state().level).front();
+    const wire::Bytes body = wire::encode(report).front();
     port_.broadcast(bus::Kind::guests, body);
 }
 

@@ -1,6 +1,5 @@
 #include "heartbeat/wire/bus/hypervisor_report.hpp"
 
-#include "heartbeat/wire/bus/released_sentences.hpp"
 #include "heartbeat/wire/bytes/packing.hpp"
 #include "heartbeat/wire/bytes/sanitize.hpp"
 
@@ -16,20 +15,18 @@ void fields(Pack& pack, typename Pack::template Of<HypervisorReport>& report) {
     pack.number(report.memory_free_mib);
     pack.number(report.vcpus);
     pack.list(report.vms, guarded_vms_max, [&](auto& vm) { fields(pack, vm); });
-    if (pack.level() >= first_version_with_codes)
-        pack.word(report.error_kind, word_count<HostError>());
+    pack.word(report.error_kind, word_count<HostError>());
 }
 
-Bytes encoded(const HypervisorReport& report, std::uint8_t version) {
+Bytes encoded(const HypervisorReport& report) {
     Bytes bytes;
-    Writer writer(bytes, version);
-    writer.number(version);
+    Writer writer(bytes, hypervisor_report_version);
+    writer.number(hypervisor_report_version);
     fields(writer, report);
     return bytes;
 }
 
-VmStatus fitting(VmStatus vm, Level level) {
-    if (level < 4) vm.why = released_sentence(vm.reason, vm.why);
+VmStatus fitting(VmStatus vm) {
     vm.why = sanitize(vm.why, guard_why_bytes_max);
     vm.storage = sanitize(vm.storage, guard_storage_bytes_max);
     return vm;
@@ -37,31 +34,28 @@ VmStatus fitting(VmStatus vm, Level level) {
 
 }  // namespace
 
-std::vector<Bytes> encode(const HypervisorReport& report, Level level) {
-    const std::uint8_t version =
-        level < 4 ? hypervisor_report_version : coded_hypervisor_report_version;
+std::vector<Bytes> encode(const HypervisorReport& report) {
     HypervisorReport part = report;
-    if (level < 4) part.error = released_sentence(part.error_kind, part.error);
     part.error = sanitize(part.error, guard_why_bytes_max);
     part.vms.clear();
-    const std::size_t header_bytes = encoded(part, version).size();
+    const std::size_t header_bytes = encoded(part).size();
     std::size_t part_bytes = header_bytes;
     std::vector<Bytes> bodies;
     Bytes alone;
     for (const VmStatus& vm : report.vms) {
-        const VmStatus next = fitting(vm, level);
+        const VmStatus next = fitting(vm);
         alone.clear();
-        Writer writer(alone, version);
+        Writer writer(alone, hypervisor_report_version);
         fields(writer, next);
         if (part_bytes + alone.size() > report_bytes_max) {
-            bodies.push_back(encoded(part, version));
+            bodies.push_back(encoded(part));
             part.vms.clear();
             part_bytes = header_bytes;
         }
         part.vms.push_back(next);
         part_bytes += alone.size();
     }
-    bodies.push_back(encoded(part, version));
+    bodies.push_back(encoded(part));
     return bodies;
 }
 
@@ -70,30 +64,24 @@ std::optional<HypervisorReport> decode_hypervisor_report(std::span<const std::by
     Reader reader(bytes);
     std::uint8_t version = 0;
     reader.number(version);
-    reader.must(version == hypervisor_report_version || version == coded_hypervisor_report_version);
+    reader.must(version == hypervisor_report_version);
     reader.read_as(version);
     HypervisorReport report;
     fields(reader, report);
     if (!reader.complete()) return std::nullopt;
-    if (version == hypervisor_report_version) {
-        report.error_kind = host_error_of(report.error);
-        for (VmStatus& vm : report.vms) read_sentences(vm);
-    }
     return report;
 }
 
-std::vector<Bytes> encode(const DiskReport& disks, Level level) {
-    DiskReport all = disks;
-    if (level < 4) write_sentences(all);
+std::vector<Bytes> encode(const DiskReport& disks) {
     std::vector<Bytes> bodies;
     const auto add = [&](const DiskReport& part) {
         Writer writer(bodies.emplace_back());
-        writer.number(level < 4 ? disk_report_version : coded_disk_report_version);
+        writer.number(disk_report_version);
         fields(writer, part);
     };
-    for (const DiskQuestion& question : all.questions) add({.questions = {question}});
-    if (!all.reached.empty()) add({.reached = all.reached});
-    for (const VmRemark& remark : all.remarks) add({.remarks = {remark}});
+    for (const DiskQuestion& question : disks.questions) add({.questions = {question}});
+    if (!disks.reached.empty()) add({.reached = disks.reached});
+    for (const VmRemark& remark : disks.remarks) add({.remarks = {remark}});
     return bodies;
 }
 
@@ -101,12 +89,11 @@ std::optional<DiskReport> decode_disk_report(std::span<const std::byte> bytes) {
     Reader reader(bytes);
     std::uint8_t version = 0;
     reader.number(version);
-    reader.must(version == disk_report_version || version == coded_disk_report_version);
+    reader.must(version == disk_report_version);
     reader.must(bytes.size() <= report_bytes_max);
     DiskReport all;
     fields(reader, all);
     if (!reader.complete()) return std::nullopt;
-    if (version == disk_report_version) read_sentences(all);
     return all;
 }
 

@@ -1,16 +1,14 @@
 // A member's report on its hypervisor: its capacity, and the state of the guarded VMs there. The
 // coordinator places VMs by it, and every node shows the same picture.
 //
-//   a body of the bus: version 1, then the fields of HypervisorReport as packing.hpp writes them
-//                      or 2, then those of DiskReport, which release 0.1 ignores
-//                      or, from level 4 on, 3 and 4: the same two with codes
+//   a body of the bus: version 3, then the fields of HypervisorReport as packing.hpp writes them
+//                      or 4, then those of DiskReport
 //
 // A body fits one datagram. A node with many VMs sends several bodies, and each repeats the
 // capacity. The receiver handles each one by itself, and a lost one is repeated a second later.
 #pragma once
 
 #include "heartbeat/base/ids.hpp"
-#include "heartbeat/core/settings/level.hpp"
 #include "heartbeat/wire/bus/disk_report.hpp"
 #include "heartbeat/wire/bus/host_error.hpp"
 #include "heartbeat/wire/bus/vm_status.hpp"
@@ -25,10 +23,8 @@
 
 namespace inquest::wire {
 
-inline constexpr std::uint8_t hypervisor_report_version = 1;
-inline constexpr std::uint8_t disk_report_version = 2;
-inline constexpr std::uint8_t coded_hypervisor_report_version = first_version_with_codes;
-inline constexpr std::uint8_t coded_disk_report_version = 4;
+inline constexpr std::uint8_t hypervisor_report_version = 3;
+inline constexpr std::uint8_t disk_report_version = 4;
 /// What the bus carries in one datagram of every carrier.
 inline constexpr std::size_t report_bytes_max = 1184;
 
@@ -46,12 +42,12 @@ struct HypervisorReport {
 };
 
 /// As many bodies as it takes, at least one. Texts are cut to their bounds.
-std::vector<Bytes> encode(const HypervisorReport& report, Level level);
+std::vector<Bytes> encode(const HypervisorReport& report);
 /// Returns nothing for any other bytes.
 std::optional<HypervisorReport> decode_hypervisor_report(std::span<const std::byte> bytes);
 
 /// One body for each question and remark, and one for all answers.
-std::vector<Bytes> encode(const DiskReport& disks, Level level);
+std::vector<Bytes> encode(const DiskReport& disks);
 std::optional<DiskReport> decode_disk_report(std::span<const std::byte> bytes);
 
 }  // namespace inquest::wire

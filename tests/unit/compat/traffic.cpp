@@ -32,7 +32,6 @@ namespace {
 using wire::Bytes;
 
 constexpr const char* last_release = "dbe9fb9";
-constexpr Level cluster_level = 4;
 constexpr std::uint8_t guard_line_level = 3;
 
 std::vector<Bytes> recorded(const std::string& wanted) {
@@ -81,9 +80,8 @@ Bytes body_again(const bus::Message& heard, const bus::Route& route) {
     }
     if (heard.kind == bus::Kind::guests) {
         if (const auto news = wire::decode_disk_report(heard.body))
-            return wire::encode(*news, cluster_level).at(0);
-        return wire::encode(wire::decode_hypervisor_report(heard.body).value(), cluster_level)
-            .at(0);
+            return wire::encode(*news).at(0);
+        return wire::encode(wire::decode_hypervisor_report(heard.body).value()).at(0);
     }
     const ledger::Message message =
         wire::decode(heard.body, wire::LedgerRoute{route.sender, route.receiver}).value();

@@ -101,7 +101,7 @@ TEST_CASE("disk news: a question goes to the other guards, and its answer back")
     const wire::DiskQuestion question{"file /srv/top", 7};
     guests::VmView view;
     const auto tell = [&](int member, const wire::DiskReport& news) {
-        const wire::Bytes body = wire::encode(news, supported_level).at(0);
+        const wire::Bytes body = wire::encode(news).at(0);
         CHECK_FALSE(wire::decode_hypervisor_report(body));
         return view.take_disk_report(id(member), wire::decode_disk_report(body).value(), at(1s));
     };

@@ -1,8 +1,6 @@
 // How a member's guests fare, as it tells the others: each body fits one datagram.
 #include "heartbeat/wire/bus/hypervisor_report.hpp"
 
-#include "heartbeat/wire/bus/released_sentences.hpp"
-
 #include <doctest/doctest.h>
 
 #include <string>
@@ -36,7 +34,7 @@ TEST_CASE("guest sight: many guests take several bodies, each of which says the 
         CAPTURE(guests);
         const HypervisorReport told = sight(guests);
         std::vector<VmStatus> heard;
-        for (const Bytes& body : encode(told, supported_level)) {
+        for (const Bytes& body : encode(told)) {
             CHECK(body.size() <= report_bytes_max);
             const auto part = decode_hypervisor_report(body);
             REQUIRE(part.has_value());
@@ -48,7 +46,7 @@ TEST_CASE("guest sight: many guests take several bodies, each of which says the 
 }
 
 TEST_CASE("guest sight: anything else is none") {
-    const Bytes sound = encode(sight(1), supported_level).front();
+    const Bytes sound = encode(sight(1)).front();
     REQUIRE(decode_hypervisor_report(sound).has_value());
     for (std::size_t length = 0; length < sound.size(); ++length)
         CHECK_FALSE(decode_hypervisor_report(std::span(sound).first(length)).has_value());
@@ -60,15 +58,12 @@ TEST_CASE("guest sight: anything else is none") {
     CHECK_FALSE(decode_hypervisor_report(later).has_value());
 }
 
-TEST_CASE("the error texts that released members send have their kinds") {
-    CHECK(host_error_of("") == HostError::none);
-    CHECK(host_error_of("inquest-guardd does not run") == HostError::no_guard);
-    CHECK(host_error_of("inquest-guardd does not answer") == HostError::silent_guard);
-    CHECK(host_error_of("its machine is shutting down") == HostError::shutdown);
-    CHECK(host_error_of("the hypervisor has not answered yet") == HostError::slow_hypervisor);
-    CHECK(host_error_of("the hook is not proven") == HostError::untested_hook);
-    CHECK(host_error_of("the hook is not proven: reload it") == HostError::failed_hook);
-    CHECK(host_error_of("connection refused") == HostError::other);
+TEST_CASE("hypervisor report: its codes arrive, whatever its sentences say") {
+    const VmStatus vm{.why = "in other words", .reason = VmReason::switchover};
+    const HypervisorReport report{.error = "gone", .vms = {vm}, .error_kind = HostError::no_guard};
+    CHECK(decode_hypervisor_report(encode(report).at(0)) == report);
+    const DiskReport disks{.remarks = {{{}, VmRemark::What::unchecked, "no curl"}}};
+    CHECK(decode_disk_report(encode(disks).at(0)) == disks);
 }
 
 }  // namespace inquest::wire::hypervisor_report_test

@@ -19,10 +19,6 @@ Report from_guard(const Report& report, std::uint8_t level) {
     return std::get<Report>(decode_guard_report(encode(GuardReport(report), level)).value());
 }
 
-HypervisorReport from_peer(const HypervisorReport& report, Level level) {
-    return decode_hypervisor_report(encode(report, level).at(0)).value();
-}
-
 void check_codes(HostError error, VmReason reason) {
     const VmStatus vm{.why = reworded, .reason = reason};
     const GuardStatus status{.error = reworded, .vms = {vm}, .error_kind = error};
@@ -30,10 +26,6 @@ void check_codes(HostError error, VmReason reason) {
         CHECK(from_guard(status, level).error_kind == error);
         CHECK(from_guard(status, level).vms.at(0).reason == reason);
     }
-    const HypervisorReport report{.error = reworded, .vms = {vm}, .error_kind = error};
-    CHECK(from_peer(report, 3).error_kind == error);
-    CHECK(from_peer(report, 3).vms.at(0).reason == reason);
-    CHECK(from_peer(report, 4) == report);
 }
 
 }  // namespace
@@ -76,11 +68,6 @@ TEST_CASE("codes: release 0.4 gets no new kind of remark") {
     using What = VmRemark::What;
     const DiskReport disks{
         .remarks = {{{}, What::unchecked, "no curl"}, {{}, What::full_pool, "vms"}}};
-    const DiskReport old{
-        .remarks = {{{}, What::unhealthy, "its health check cannot run: no curl"}}};
-    CHECK(encode(disks, 3) == encode(old, 3));
-    CHECK(decode_disk_report(encode(old, 3).at(0)).value().remarks.at(0).what == What::unchecked);
-    CHECK(decode_disk_report(encode(old, 4).at(0)) == old);
     CHECK(from_guard(GuardStatus{.disk_report = disks}, 2).disk_report.remarks.size() == 1);
 }
 
