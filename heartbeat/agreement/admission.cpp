@@ -56,7 +56,7 @@ Reply refuse(Step& step, const ClusterEntry& entry, EntryRefusal refusal) {
     Reply reply{.request = entry.request, .term = step.replica().raft.term().value};
     if (refusal == EntryRefusal::too_old) {
         reply.blocker = Blocker::node_behind;
-    } else if (step.state().level < 3 || is_node_report(entry)) {
+    } else if (is_node_report(entry)) {
         reply.refusal = refusal;
     } else {
         ClusterEntry record = entry;
@@ -82,7 +82,7 @@ Reply Admission::admit(const ClusterEntry& entry) const {
         reply.refusal = EntryRefusal::malformed;
         return reply;
     }
-    if (!replica.has_committed_own_term()) {
+    if (!replica.has_committed_own_term() || replica.awaits_rise()) {
         reply.blocker = Blocker::coordinator_new;
         return reply;
     }
@@ -95,6 +95,8 @@ Reply Admission::admit(const ClusterEntry& entry) const {
 
 tl::expected<ledger::Event, Blocker> InFlight::propose(const Replica& replica,
                                                        const ClusterEntry& entry) {
+    if (replica.awaits_rise() && !std::holds_alternative<LevelSet>(entry.body))
+        return tl::unexpected(Blocker::coordinator_new);
     if (needs_committed_log(entry) && !replica.is_all_committed()) {
         const bool is_settled = replica.raft.membership().settled_by(replica.raft.committed());
         return tl::unexpected(is_settled ? Blocker::busy : Blocker::change_pending);

@@ -115,9 +115,10 @@ Instant Agreement::next_deadline() const {
     if (orders_.has_new_orders()) return replica_.now;
     Instant next = std::min(
         {raft_deadline(replica_), orders_.next_deadline(replica_), requests_.next_deadline()});
-    if (!is_suspended())
-        next = std::min({next, power_.next_deadline(), power_offs_.next_deadline(),
-                         vms_.next_deadline(), restored_.next_deadline()});
+    if (!is_suspended()) next = std::min(next, restored_.next_deadline());
+    if (!is_suspended() && !awaits_rise())
+        next = std::min(
+            {next, power_.next_deadline(), power_offs_.next_deadline(), vms_.next_deadline()});
     if (coordinator() != no_member_id)
         next = std::min(next, coordinates() ? coordinate_due_ : reporter_.next_deadline());
     return next;
@@ -136,10 +137,10 @@ void Agreement::on(Step& step, const Wake& wake) {
     requests_.send_due({step, keys_, followers_}, reporter_);
     orders_.issue(step);
     if (is_suspended()) return;
-    give_up_needless_orders(step, vms_, orders_);
+    if (!awaits_rise()) give_up_needless_orders(step, vms_, orders_);
     follow_heartbeats(step);
     restored_.ask_if_due(step);
-    vms_.report_if_due(step, reporter_);
+    if (!awaits_rise()) vms_.report_if_due(step, reporter_);
     coordinate(step);
     reporter_.report_if_due(step);
 }
@@ -150,6 +151,7 @@ void Agreement::coordinate(Step& step) {
     if (!coordinates() || step.now() < coordinate_due_) return;
     coordinate_due_ = step.now() + replica_.settings.poll_interval();
     if (!replica_.is_all_committed() || !replica_.has_committed_own_term()) return;
+    if (awaits_rise()) return leave_old_level(step);
     std::vector<ClusterEntry::Body> due = keys_.due(replica_, followers_);
     if (auto level = followers_.next_level(replica_)) due.emplace_back(std::move(*level));
     std::ranges::move(vms_.due(replica_), std::back_inserter(due));
@@ -157,6 +159,15 @@ void Agreement::coordinate(Step& step) {
     for (ClusterEntry::Body& body : due) {
         if (step.propose_if_valid(replica_.own_entry(std::move(body)))) return;
     }
+}
+
+/// If most voters run an older release, one of them must coordinate: this node would do nothing.
+void Agreement::leave_old_level(Step& step) {
+    const Duration patience = reports_missed_max * replica_.settings.report_interval;
+    if (auto level = followers_.next_level(replica_))
+        step.propose_if_valid(replica_.own_entry(std::move(*level)));
+    else if (step.now() >= after(replica_.coordinator_since, patience))
+        step_raft(step, ledger::StepDown{});
 }
 
 // ---- This node's disk, core, devices and guard --------------------------------------------------
@@ -183,6 +194,7 @@ void Agreement::on(Step& step, const Ask& ask) {
 }
 
 void Agreement::on(Step& step, const Proposals& proposals) {
+    if (awaits_rise()) return;
     if (!coordinates()) return grant_ages_.report(step, proposals);
     if (!replica_.has_committed_own_term()) return;
     condemnations_.propose(
@@ -197,6 +209,7 @@ void Agreement::on(Step& step, const Reachability& reachability) {
 
 void Agreement::follow_heartbeats(Step& step) {
     if (leadership_.must_step_down(replica_)) step_raft(step, ledger::StepDown{});
+    if (awaits_rise()) return;
     power_.poll(step);
     devices_.poll(step);
     power_offs_.poll(step);
@@ -204,7 +217,7 @@ void Agreement::follow_heartbeats(Step& step) {
 
 void Agreement::on(Step& step, const PowerResult& result) {
     const std::optional<PowerOffReport> seen = power_.take(replica_, result);
-    if (is_suspended()) return;
+    if (is_suspended() || awaits_rise()) return;
     devices_.take(replica_, result);
     follow_heartbeats(step);
     if (seen) power_.broadcast(step, *seen);

@@ -62,9 +62,10 @@ class Agreement {
     bool is_suspended() const { return replica_.is_suspended(); }
     const std::optional<std::string>& outdated() const { return replica_.outdated; }
     bool is_durable() const { return replica_.is_durable(); }
-    /// Until then the state may name this node as the owner of a VM that it has lost, so the
-    /// caller starts no VM.
-    bool is_caught_up() const { return replica_.is_caught_up(); }
+    bool awaits_rise() const { return replica_.awaits_rise(); }
+    /// Until then the state may name this node as the owner of a VM that it has lost, or is of an
+    /// old level. So the caller starts and ends no VM, and switches no device.
+    bool is_caught_up() const { return replica_.is_caught_up() && !awaits_rise(); }
     /// True while the coordinator answers this node, which has applied an entry of its term.
     bool follows_coordinator() const {
         return reporter_.has_coordinator(replica_) && replica_.has_applied_own_term();
@@ -125,6 +126,7 @@ class Agreement {
     void answer_while_suspended(Step& step, const Heard& heard);
     void follow_heartbeats(Step& step);
     void coordinate(Step& step);
+    void leave_old_level(Step& step);
     void finish(Step& step);
 
     // The Raft log's output goes to the state and the parts (applying.cpp).

@@ -176,7 +176,7 @@ bool Condemnations::has_evidence(const Context& context, const AgreedMember& mem
                    context.fencing.power.is_off_since(replica.state, member,
                                                       replica.now - proposal.silence);
         case Cause::panic:
-            return replica.state.level >= 3 && owns_any(replica.state, member.id) &&
+            return owns_any(replica.state, member.id) &&
                    has_panicked(replica, member, proposal.silence);
         case Cause::lost_storage: return false;
         case Cause::no_lease: break;

@@ -137,7 +137,7 @@ void DeviceChecks::poll(Step& step) {
     for (auto& [key, answers] : answers_) {
         if (!is_heard(key.first)) answers.power = Power::unknown;
     }
-    if (state.level < 4 || step.now() < next_poll_) return;
+    if (step.now() < next_poll_) return;
     next_poll_ = after(step.now(), device_poll_interval);
     std::erase_if(answers_, [&](const auto& one) {
         return state.member(one.first.first) == nullptr ||

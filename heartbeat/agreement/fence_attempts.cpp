@@ -63,7 +63,7 @@ bool answers_only_others(const std::vector<DeviceProbe>& probes, MemberId self, 
 bool was_found_on(const FenceAttempts::Context& context, const AgreedMember& target,
                   const FenceBegun& begun) {
     const ClusterState& state = context.step.state();
-    if (state.level < 3 || begun.number > 1 || begun.reported_off) return false;
+    if (begun.number > 1 || begun.reported_off) return false;
     const Cause cause = target.condemnation->cause;
     return cause == Cause::panic ||
            (cause == Cause::silence &&

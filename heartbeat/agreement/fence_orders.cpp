@@ -74,19 +74,17 @@ void FenceOrders::on_applied(const Replica& replica, const ledger::Entry& entry,
     find_own_boot(replica);
 }
 
-/// Below level 3 there is no barrier, and the leader's last message serves as the confirmation.
 void FenceOrders::on_up_to_date(const Replica& replica) {
     has_new_orders_ = has_new_orders_ || awaits_any_device(replica.state);
-    if (replica.state.level < 3 && replica.has_applied_own_term()) confirmed_at_ = replica.now;
 }
 
 bool FenceOrders::has_recent_read_barrier(const Replica& replica, Instant now) const {
-    return replica.status == Replica::Status::member && confirmed_at_ &&
+    return replica.status == Replica::Status::member && !replica.awaits_rise() && confirmed_at_ &&
            now - *confirmed_at_ <= confirmation_lifetime;
 }
 
 bool FenceOrders::needs_barrier(const Replica& replica) const {
-    return replica.state.level >= 3 && replica.status == Replica::Status::member &&
+    return replica.status == Replica::Status::member && !replica.awaits_rise() &&
            !has_recent_read_barrier(replica, replica.now) && has_unissued(replica);
 }
 
@@ -129,10 +127,7 @@ bool FenceOrders::waits_for_boot_report(const Replica& replica, const FenceReque
 
 void FenceOrders::issue(Step& step) {
     const Replica& replica = step.replica();
-    const bool lacks_read_barrier = replica.state.level < 3;
-    const bool follows_leader = (std::exchange(has_new_orders_, false) || replica.coordinates()) &&
-                                replica.has_applied_own_term();
-    if (lacks_read_barrier && replica.coordinates() && follows_leader) confirmed_at_ = replica.now;
+    has_new_orders_ = false;
     std::map<FenceRequestId, FenceRequest> orders = due_orders(replica);
     std::erase_if(issued_, [&](const auto& issued) {
         const bool is_gone = !orders.contains(issued.first);
@@ -147,8 +142,7 @@ void FenceOrders::issue(Step& step) {
         issued->second = FenceResult{id, FenceStatus::failed, "it does not switch this node"};
     }
     if (replica.status != Replica::Status::member || replica.coordinator() == no_member_id) return;
-    if (lacks_read_barrier ? !follows_leader : !has_recent_read_barrier(replica, replica.now))
-        return;
+    if (!has_recent_read_barrier(replica, replica.now)) return;
     for (auto& [id, order] : orders) {
         if (waits_for_boot_report(replica, order)) continue;
         if (!issued_.try_emplace(id).second) continue;

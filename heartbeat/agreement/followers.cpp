@@ -66,6 +66,14 @@ Level Followers::level_of(const Replica& replica, MemberId member) const {
 }
 
 std::optional<LevelSet> Followers::next_level(const Replica& replica) const {
+    if (replica.awaits_rise()) {
+        const ledger::Voters& voters = replica.raft.membership().now.voters;
+        const auto ready = std::ranges::count_if(voters, [&](MemberId voter) {
+            return level_of(replica, voter) >= oldest_running_level;
+        });
+        if (static_cast<std::size_t>(ready) < ledger::majority(voters.size())) return std::nullopt;
+        return LevelSet{oldest_running_level, std::string(first_version_of(oldest_running_level))};
+    }
     Level level = supported_level;
     for (const AgreedMember& member : replica.state.members) {
         if (member.join_state == AgreedMember::JoinState::joined)

@@ -31,7 +31,8 @@ class Followers {
     bool have_all_applied(const Replica& replica, std::uint64_t index) const;
     std::optional<std::uint64_t> applied_by(const Replica& replica, MemberId member) const;
 
-    /// The entry that raises the level to what every joined member reads, lost ones included.
+    /// The entry that raises the level to what every joined member reads, lost ones included. For
+    /// the rise to oldest_running_level a majority of the voters is enough.
     std::optional<LevelSet> next_level(const Replica& replica) const;
     /// The joined members whose program is older than this one.
     std::vector<MemberId> level_blockers(const Replica& replica) const;

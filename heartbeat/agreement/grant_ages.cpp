@@ -9,9 +9,7 @@ namespace inquest::agreement {
 namespace {
 
 /// A voter that restarts without the condemnation on its disk would grant again.
-bool may_state_age(const Replica& replica) {
-    return replica.state.level >= 3 && replica.is_durable();
-}
+bool may_state_age(const Replica& replica) { return replica.is_durable(); }
 
 /// `inquest fence off` asks for a power-off. An early receipt would cancel the device's order.
 bool is_manual(const ClusterState& state, MemberId id) {

@@ -39,7 +39,7 @@ bool is_missing(const Holds::Context& context, const AgreedMember& other) {
     return ledger::contains(proposals.lost, other.id) ||
            (std::any_of(proposals.condemn_if_owner.begin(), proposals.condemn_if_owner.end(),
                         is_it) &&
-            context.state.level >= 1 && owns_any(context.state, other.id));
+            owns_any(context.state, other.id));
 }
 
 std::vector<MemberId> missing_with(const Holds::Context& context, const AgreedMember& member) {
@@ -91,7 +91,7 @@ void Holds::date_fences(const ClusterState& state, Instant now, std::int64_t wal
 std::optional<Duration> Holds::last_fence_age(const ClusterState& state, std::uint64_t condemnation,
                                               Instant now) const {
     const RecentFence* limiting = limiting_fence(state, condemnation);
-    if (state.level < 1 || limiting == nullptr) return std::nullopt;
+    if (limiting == nullptr) return std::nullopt;
     const Stopwatch& watch = fences_.at(limiting->condemnation);
     return now - watch.started + watch.head_start.value_or(Duration::zero());
 }
@@ -99,7 +99,7 @@ std::optional<Duration> Holds::last_fence_age(const ClusterState& state, std::ui
 Hold Holds::hold_for(const Context& context, const AgreedMember& member) const {
     const ClusterState& state = context.state;
     const bool is_idle =
-        state.level >= 3 &&
+
         !(member.condemnation ? is_receipt_needed(state, member) : owns_any(state, member.id));
     if (is_idle && context.is_off(member)) return Hold::none;
     const std::vector<MemberId> missing = missing_with(context, member);
@@ -120,7 +120,7 @@ std::optional<HoldSet> Holds::review(const Context& context, const AgreedMember&
     const Condemnation& stands = *member.condemnation;
     std::erase_if(reviews_,
                   [&](const auto& one) { return context.now - one.second.at > review_lasts; });
-    if (state.level < 3 || is_fenced_or_manual(stands) || stands.hold_lifted) return std::nullopt;
+    if (is_fenced_or_manual(stands) || stands.hold_lifted) return std::nullopt;
     if (stands.hold == Hold::none && !needs_other_levels(state, stands)) return std::nullopt;
 
     // The network that has let another node through may be about to let this one through too. A new

@@ -32,7 +32,7 @@ class Holds {
     /// Credits each new stopwatch with the time that had passed before it started, so that a
     /// restart does not make an old fence young. `wall_seconds` is the coordinator's time of day.
     void date_fences(const ClusterState& state, Instant now, std::int64_t wall_seconds);
-    /// The age of the limiting_fence(). Nothing at cluster level 0, and where no fence limits.
+    /// The age of the limiting_fence(). Nothing if no fence limits.
     std::optional<Duration> last_fence_age(const ClusterState& state, std::uint64_t condemnation,
                                            Instant now) const;
 

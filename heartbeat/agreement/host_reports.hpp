@@ -13,7 +13,6 @@ namespace inquest::agreement {
 
 struct ResourceReport {
     placement::HostResources resources;
-    bool is_detailed = false;  ///< false: the form below level 3, without findings
     std::uint64_t findings_digest = 0;
     std::uint16_t findings = 0;
     bool has_coordinator = true;  ///< the coordinator has answered the sender lately

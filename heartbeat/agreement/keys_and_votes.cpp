@@ -55,15 +55,12 @@ bool is_left_behind(const Replica& replica, const AgreedMember& member) {
 }
 
 /// True if an owner would miss this change and then discard all grants, so that its guests end.
-/// Below level 4 it may run a release that bridges no change.
 bool would_cost_guests(const Replica& replica, const ledger::Change& change) {
     const ledger::Members& before = replica.raft.membership().now;
     const ledger::Voters next = ledger::changed(before, change).members.voters;
     if (next == before.voters) return false;
     return std::ranges::any_of(replica.state.members, [&](const AgreedMember& member) {
-        const bool keeps_lease =
-            replica.state.level >= 4 && bridges(member.id, before.voters, next);
-        return !keeps_lease && is_left_behind(replica, member);
+        return !bridges(member.id, before.voters, next) && is_left_behind(replica, member);
     });
 }
 

@@ -6,7 +6,7 @@ namespace inquest::agreement {
 
 std::optional<std::string> version_needed(std::span<const std::byte> entry) {
     const auto level = wire::level_of_entry(entry);
-    if (!level || *level == 0) return std::nullopt;
+    if (!level) return std::nullopt;
     if (*level > supported_level) return std::string(first_version_of(*level));
     const auto read = wire::decode_entry(entry);
     const auto* set = read ? std::get_if<LevelSet>(&read->body) : nullptr;

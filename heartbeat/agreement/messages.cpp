@@ -9,10 +9,9 @@ namespace {
 constexpr std::uint8_t version = 1;
 constexpr std::uint8_t an_entry = 1;
 constexpr std::uint8_t a_report = 2;
-constexpr std::uint8_t a_resource_report = 3;
 constexpr std::uint8_t a_level = 4;
 constexpr std::uint8_t a_power_off_report = 5;
-constexpr std::uint8_t a_detailed_resource_report = 6;
+constexpr std::uint8_t a_resource_report = 6;
 constexpr std::uint8_t a_finding = 7;
 constexpr std::uint8_t a_grant_age = 8;
 constexpr std::uint8_t a_log_query = 9;
@@ -35,7 +34,6 @@ void fields(Pack& pack, typename Pack::template Of<ResourceReport>& report) {
     pack.number(resources.vcpus);
     pack.number(resources.starting);
     pack.list(resources.copies, placement::copies_max, [&](auto& vm) { pack.fixed(vm); });
-    if (!report.is_detailed) return;
     pack.number(resources.memory.total_mib);
     wire::memory_details(pack, resources.memory);
     pack.word(resources.reports_preflight, 2);
@@ -106,7 +104,8 @@ void fields(Pack& pack, typename Pack::template Of<LogStatus>& status) {
 
 /// Behind version and kind there is nothing but the message.
 template <typename Message, typename Any>
-std::optional<Any> decode_as(std::span<const std::byte> bytes, Message message = {}) {
+std::optional<Any> decode_as(std::span<const std::byte> bytes) {
+    Message message{};
     wire::Reader reader(bytes);
     fields(reader, message);
     return reader.complete() ? std::optional<Any>(message) : std::nullopt;
@@ -132,7 +131,7 @@ wire::Bytes encode(const Request& request) {
         writer.number(a_report);
         fields(writer, *report);
     } else if (const auto* resources = std::get_if<ResourceReport>(&request)) {
-        writer.number(resources->is_detailed ? a_detailed_resource_report : a_resource_report);
+        writer.number(a_resource_report);
         fields(writer, *resources);
     } else if (const auto* finding = std::get_if<FindingReport>(&request)) {
         writer.number(a_finding);
@@ -156,9 +155,7 @@ wire::Bytes encode(const Request& request) {
 std::optional<Request> decode_request(std::span<const std::byte> bytes) {
     const std::uint8_t kind = kind_of(bytes);
     if (kind == a_report) return decode_as<ProgressReport, Request>(bytes.subspan(2));
-    if (kind == a_resource_report || kind == a_detailed_resource_report)
-        return decode_as<ResourceReport, Request>(bytes.subspan(2),
-                                                  {.is_detailed = kind != a_resource_report});
+    if (kind == a_resource_report) return decode_as<ResourceReport, Request>(bytes.subspan(2));
     if (kind == a_finding) return decode_as<FindingReport, Request>(bytes.subspan(2));
     if (kind == a_level) return decode_as<LevelReport, Request>(bytes.subspan(2));
     if (kind == a_power_off_report) return decode_as<PowerOffReport, Request>(bytes.subspan(2));

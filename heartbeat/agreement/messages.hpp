@@ -27,7 +27,7 @@ struct ProgressReport {
 };
 
 /// The sender's program reads this level and all below it. It is sent while the cluster's level is
-/// lower; a program of level 0 sends none.
+/// lower.
 struct LevelReport {
     Level level = 0;
 
@@ -44,7 +44,7 @@ struct PowerOffReport {
 };
 
 /// The sender's disk has this committed condemnation, and its last grant to the member is at least
-/// so old. From level 3 on.
+/// so old.
 struct GrantAgeReport {
     MemberId member;
     std::uint64_t condemnation = 0;  ///< its index

@@ -57,8 +57,7 @@ bool PowerEvidence::is_off_since(const ClusterState& state, const AgreedMember& 
 
 std::optional<std::size_t> PowerEvidence::fence_level_reporting_off(
     const Replica& replica, const AgreedMember& member) const {
-    if (replica.state.level < 3 || ledger::contains(replica.reachability.heard, member.id))
-        return std::nullopt;
+    if (ledger::contains(replica.reachability.heard, member.id)) return std::nullopt;
     return monitor_.fence_level_reporting_off(replica.state, member,
                                               replica.now - PowerMonitor::answer_lasts);
 }

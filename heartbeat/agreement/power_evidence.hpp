@@ -33,8 +33,7 @@ class PowerEvidence {
     /// True if all power devices of one fence level have reported the member off since that
     /// instant, and that level could free a VM before condemn_after.
     bool is_off_since(const ClusterState& state, const AgreedMember& member, Instant since) const;
-    /// The fence level whose devices report an unheard member off now. Nothing below cluster level
-    /// 3, where no entry can say that an attempt rests on it.
+    /// The fence level whose devices report an unheard member off now.
     std::optional<std::size_t> fence_level_reporting_off(const Replica& replica,
                                                          const AgreedMember& member) const;
 

@@ -11,7 +11,7 @@
 namespace inquest::agreement {
 namespace {
 
-bool is_in_use(const ClusterState& state) { return state.level >= 1 && state.armed == Armed::yes; }
+bool is_in_use(const ClusterState& state) { return state.armed == Armed::yes; }
 
 /// Does a VM or a hold wait for what becomes of this member?
 bool is_awaited(const ClusterState& state, const AgreedMember& member,
@@ -19,12 +19,11 @@ bool is_awaited(const ClusterState& state, const AgreedMember& member,
     if (!ledger::contains(reachability.missed, member.id) || is_exempt_from_fencing(state, member))
         return false;
     // An attempt that the fence rate limit has let pass needs no witness any more.
-    if (member.condemnation && (state.level < 3 || is_counted(state, *member.condemnation)))
-        return false;
+    if (member.condemnation && is_counted(state, *member.condemnation)) return false;
     const auto& stands = member.condemnation;
     const bool may_be_held = stands ? stands->hold != Hold::none && stands->receipt == Receipt::none
                                     : reachability.missed.size() > 1;
-    return owns_any(state, member.id) || (state.level >= 3 && may_be_held);
+    return owns_any(state, member.id) || may_be_held;
 }
 
 }  // namespace
@@ -119,7 +118,6 @@ std::vector<PowerQuery> PowerMonitor::due(const ClusterState& state,
 std::vector<PowerReported> PowerMonitor::unrecorded(const ClusterState& state,
                                                     const Reachability& reachability, Instant now) {
     std::vector<PowerReported> reports;
-    if (state.level < 3) return reports;
     const auto consider = [&](const AgreedMember& member, const FenceDevice& device) {
         Notes& notes = notes_of(member, device);
         if (notes.answered_on == false && !ledger::contains(reachability.heard, member.id))

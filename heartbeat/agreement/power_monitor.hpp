@@ -3,7 +3,7 @@
 // A device's "off" counts only if it reported "on" while the same boot was heard. This rules out a
 // device that is wired to another machine, or that always reports "off". The evidence replaces
 // condemn_after and the limit on fencing storms. The proof is still the receipt of an ordinary
-// `off`. From level 3 on the ledger keeps the "on", so it outlasts a restart of every daemon.
+// `off`. The ledger keeps the "on", so it outlasts a restart of every daemon.
 #pragma once
 
 #include "heartbeat/agreement/fencing.hpp"

@@ -12,9 +12,7 @@ constexpr std::int64_t last_day_seconds = 253'402'300'799;
 /// then lost its boot counter, and the others refuse its heartbeats until it joins again.
 bool has_lost_boot_counter(const Replica& replica) {
     if (!replica.settings.boot) return false;
-    IncarnationBegun boot = *replica.settings.boot;
-    if (replica.state.level < 1) boot.machine = {};
-    const EntryRefusal refusal = check(replica.state, ClusterEntry{.body = boot});
+    const EntryRefusal refusal = check(replica.state, ClusterEntry{.body = *replica.settings.boot});
     return refusal == EntryRefusal::old_incarnation || refusal == EntryRefusal::other_boot;
 }
 

@@ -43,7 +43,7 @@ bool Replica::is_on_another_machine() const {
 
 void Replica::follow_timing() {
     if (coordinator() == no_member_id || !has_applied_own_term()) return;
-    settings.ledger = with_timeouts(settings.ledger, state.timing, state.level);
+    settings.ledger = with_timeouts(settings.ledger, state.timing);
     raft.set_timeouts(settings.ledger);
 }
 

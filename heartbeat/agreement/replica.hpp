@@ -27,6 +27,9 @@ struct Replica {
     /// True if this member takes no part in Raft: its disk accepts no writes, or its version is too
     /// old.
     bool is_suspended() const { return space != DiskStatus::Space::enough || outdated.has_value(); }
+    /// True while the state is of a release that this program does not run beside. The member takes
+    /// part in Raft and grants leases, but decides, requests and orders nothing.
+    bool awaits_rise() const { return state.founded() && state.level < oldest_running_level; }
     MemberId coordinator() const { return is_suspended() ? no_member_id : raft.leader(); }
     bool coordinates() const { return coordinator() == self(); }
 

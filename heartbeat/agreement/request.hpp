@@ -50,7 +50,7 @@ struct RequestStatus {
     enum class Stage : std::uint8_t {
         waiting,  ///< `blocker` says for what
         handled,  ///< `outcome` is final
-        refused,  ///< nothing was written: a node's own report, or any request below level 3
+        refused,  ///< nothing was written: a node's own report, or a malformed request
         expired,  ///< its outcome is unknown if it `was_sent`; otherwise it never takes effect
     };
     Stage stage = Stage::waiting;

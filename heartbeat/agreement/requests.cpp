@@ -76,11 +76,13 @@ void Requests::send(Open& request, const Admission& admission, ProgressReporter&
     const Replica& replica = step.replica();
     RequestStatus& status = request.status;
     request.next_try = step.now() + replica.settings.poll_interval();
-    request.entry.asked_after = replica.state.level >= 3 ? replica.state.index : 0;
+    request.entry.asked_after = replica.state.index;
     if (replica.is_suspended()) {
         status.blocker = replica.outdated ? Blocker::outdated : Blocker::no_space;
     } else if (replica.coordinator() == no_member_id) {
         status.blocker = Blocker::no_coordinator;
+    } else if (replica.awaits_rise()) {
+        status.blocker = Blocker::node_behind;
     } else if (replica.coordinates()) {
         const Reply reply = admission.admit(request.entry);
         if (step.is_in_flight(request.entry.request)) status.was_sent = true;
@@ -135,7 +137,7 @@ void Requests::settle(Step& step) {
 /// entry can withdraw a request; the first of the two in the log counts.
 void Requests::expire(const Replica& replica, Open& request) {
     RequestStatus& status = request.status;
-    const bool withdraws = replica.state.level >= 3 && status.was_sent && !request.withdrawn_for &&
+    const bool withdraws = status.was_sent && !request.withdrawn_for &&
                            is_delayed(status.blocker) && !is_node_report(request.entry);
     if (!withdraws) {
         status.stage = Stage::expired;

@@ -8,9 +8,6 @@
 namespace inquest::agreement {
 namespace {
 
-/// Releases before 0.5 answer no query.
-constexpr Duration older_release_after = std::chrono::seconds(10);
-
 LogStatus log_status(const Replica& replica) {
     const ledger::Ledger& raft = replica.raft;
     const ledger::Membership& members = raft.membership();
@@ -70,35 +67,9 @@ bool RestoredVoter::lacks_entries(const Replica& replica) {
     return stage_ == Stage::informed && is_older_log(log_status(replica), newest_);
 }
 
-/// Raft's own messages stand in for the answer. A leader that has lasted so long has a majority
-/// without this member, and a candidate names its log.
-void RestoredVoter::learn_from_older_release(const Replica& replica,
-                                             const ledger::Message& message) {
-    const auto* append = std::get_if<ledger::Append>(&message.body);
-    const auto* chunk = std::get_if<ledger::SnapshotChunk>(&message.body);
-    const auto* request = std::get_if<ledger::VoteRequest>(&message.body);
-    const bool leads = append != nullptr || chunk != nullptr;
-    const Sender current{leads ? std::optional(message.term) : std::nullopt, replica.now};
-    Sender& sender = senders_.try_emplace(message.from, current).first->second;
-    if (sender.leads_in != current.leads_in) sender = current;
-    LogStatus status = newest(replica);
-    if (status.level >= 4 || replica.now < after(sender.since, older_release_after)) return;
-    status.term = message.term;
-    status.leads_without_asker = leads;
-    if (leads) {
-        status.last_term = message.term;
-        status.last_index = append != nullptr ? append->commit : chunk->index;
-        answers_[message.from] = status;
-    } else if (request != nullptr) {
-        status.last_term = request->last_term;
-        status.last_index = request->last_index;
-        answers_.try_emplace(message.from, status);
-    }
-}
-
 bool RestoredVoter::ignores(const Replica& replica, const ledger::Message& message) {
     if (stage_ == Stage::asking) {
-        learn_from_older_release(replica, message);
+        senders_.insert(message.from);
         return true;
     }
     if (stage_ != Stage::informed) return false;
@@ -119,7 +90,7 @@ void RestoredVoter::ask_if_due(Step& step) {
     const std::vector<MemberId> voters = newest(replica).voters;
     std::set<MemberId> asked(voters.begin(), voters.end());
     for (const AgreedMember& member : replica.state.members) asked.insert(member.id);
-    for (const auto& [sender, role] : senders_) asked.insert(sender);
+    asked.insert(senders_.begin(), senders_.end());
     asked.erase(replica.self());
     for (const MemberId member : asked) step.send(member, LogQuery{replica.settings.ledger.seed});
 }

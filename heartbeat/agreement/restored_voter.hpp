@@ -8,6 +8,7 @@
 #include "heartbeat/agreement/step.hpp"
 
 #include <map>
+#include <set>
 
 namespace inquest::agreement {
 
@@ -29,19 +30,13 @@ class RestoredVoter {
  private:
     enum class Stage : std::uint8_t { replaying, asking, informed, original };
 
-    struct Sender {
-        std::optional<ledger::Term> leads_in;
-        Instant since;
-    };
-
     LogStatus newest(const Replica& replica) const;
-    void learn_from_older_release(const Replica& replica, const ledger::Message& message);
 
     Stage stage_ = Stage::replaying;
     Instant query_due_{};
     std::map<MemberId, LogStatus> answers_;
-    LogStatus newest_;                    ///< once it is informed
-    std::map<MemberId, Sender> senders_;  ///< of Raft's messages, while it asks
+    LogStatus newest_;            ///< once it is informed
+    std::set<MemberId> senders_;  ///< of Raft's messages, while it asks
     std::map<MemberId, std::pair<LogQuery, Instant>> first_queries_;
 };
 

@@ -18,7 +18,7 @@ std::optional<Enforcement> due_enforcement(const ClusterState& state, const Agre
         return own.enforces_lease ? std::nullopt : std::optional(Enforcement::off);
     const bool is_concerned =
         self.self_fencing || (state.armed_index != 0 && own.may_have_watchdog);
-    return state.level >= 3 && is_concerned ? std::optional(Enforcement::unknown) : std::nullopt;
+    return is_concerned ? std::optional(Enforcement::unknown) : std::nullopt;
 }
 
 std::optional<ClusterEntry::Body> due_for_boot(const ClusterState& state, const AgreedMember& self,
@@ -48,12 +48,10 @@ std::optional<ClusterEntry::Body> next_self_report(const ClusterState& state,
         if (!own.invitation) return std::nullopt;
         return Joined{own.self, *own.invitation};
     }
-    // Members of level 0 know of no machines.
-    const MachineId machine = state.level >= 1 ? own.machine : MachineId{};
     const bool is_known = self->incarnation == own.incarnation && self->boot_tag == own.boot_tag &&
-                          (self->machine == machine || machine == MachineId{});
+                          (self->machine == own.machine || own.machine == MachineId{});
     if (is_known) return due_for_boot(state, *self, own);
-    return IncarnationBegun{own.self, own.incarnation, own.boot_tag, machine};
+    return IncarnationBegun{own.self, own.incarnation, own.boot_tag, own.machine};
 }
 
 bool shall_enforce_lease(const ClusterState& state, const OwnStatus& own, Duration lease_left) {

@@ -13,14 +13,13 @@ Duration Settings::poll_interval() const {
     return std::min(ledger.append_interval, default_append_interval);
 }
 
-ledger::Settings with_timeouts(ledger::Settings settings, const Timing& timing, Level level) {
+ledger::Settings with_timeouts(ledger::Settings settings, const Timing& timing) {
     if (timing.path_limit < 100ms) {
         settings.election_min = 150ms;
         settings.append_interval = 50ms;
     } else {
         settings.election_min = std::clamp<Duration>(timing.path_limit / 2, 400ms, 2s);
-        // A member that runs 0.4 keeps the election timeout with which it has started.
-        settings.append_interval = level >= 4 ? settings.election_min / 4 : default_append_interval;
+        settings.append_interval = settings.election_min / 4;
     }
     settings.election_max = 2 * settings.election_min;
     return settings;

@@ -35,6 +35,6 @@ struct Settings {
 };
 
 /// Returns `settings` with timeouts that scale with those of the heartbeats.
-ledger::Settings with_timeouts(ledger::Settings settings, const Timing& timing, Level level);
+ledger::Settings with_timeouts(ledger::Settings settings, const Timing& timing);
 
 }  // namespace inquest::agreement

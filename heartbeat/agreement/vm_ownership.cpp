@@ -156,14 +156,11 @@ void VmOwnership::report_if_due(Step& step, const ProgressReporter& reporter) {
         !has_coordinator && (stays_so || placement::is_stranded(replica.state, self, *hypervisor_));
     stranded_until_ = gives_up ? after(hypervisor_updated_, placement::report_age_max) : Instant{};
     const bool is_member = replica.state.member(self) != nullptr;
-    const bool is_detailed = replica.state.level >= 3;
-    placement::Findings findings = is_detailed ? hypervisor_->findings : placement::Findings{};
+    placement::Findings findings = hypervisor_->findings;
     withhold_confirmations(findings, replica.state, reporter.answered_index(replica));
-    ResourceReport summary{
-        resources_of(replica.state, self, *hypervisor_), is_detailed, digest_of_findings(findings),
-        static_cast<std::uint16_t>(findings.size()), has_coordinator || !is_detailed};
-    summary.resources.reports_preflight = summary.resources.reports_preflight && is_detailed;
-    summary.resources.evacuates = summary.resources.evacuates && is_detailed;
+    const ResourceReport summary{resources_of(replica.state, self, *hypervisor_),
+                                 digest_of_findings(findings),
+                                 static_cast<std::uint16_t>(findings.size()), has_coordinator};
     for (const placement::Finding& finding : findings) {
         const FindingReport report{summary.findings_digest, finding};
         if (is_member) take(self, report);
@@ -268,7 +265,7 @@ std::vector<ClusterEntry::Body> VmOwnership::due(const Replica& replica) {
     std::vector<ClusterEntry::Body> entries;
     if (const auto stop = cluster_stop_.next(state, replica.now)) entries.emplace_back(*stop);
     if (const auto assignment = next_assignment(replica, all)) entries.emplace_back(*assignment);
-    if (state.level < 3 || replica.now < recovery_due_) return entries;
+    if (replica.now < recovery_due_) return entries;
     if (auto stranded = next_stranded(replica, all)) entries.emplace_back(std::move(*stranded));
     if (auto next = next_recovery(replica, all)) {
         entries.push_back(std::move(*next));

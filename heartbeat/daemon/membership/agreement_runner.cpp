@@ -109,6 +109,11 @@ std::optional<std::string> AgreementRunner::error() const {
             "this node's ledger comes from another machine, so it does not vote until a "
             "coordinator or all voters have answered; it waits for {}",
             listing(awaited));
+    if (agreement_.awaits_rise() && agreement_.follows_coordinator() && !agreement_.coordinates())
+        return fmt::format(
+            "the cluster still follows the rules of release {}, so this node starts and fences "
+            "nothing: upgrade the other nodes too",
+            first_version_of(agreement_.state().level));
     return admission_.error();
 }
 

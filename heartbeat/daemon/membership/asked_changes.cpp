@@ -24,21 +24,15 @@ tl::unexpected<wire::ErrorMessage> refused(std::string why, std::string remedy) 
                                              std::move(why), std::move(remedy)});
 }
 
-/// `feature` is the subject of the sentence.
-tl::unexpected<wire::ErrorMessage> needs_upgrade(std::string_view feature,
-                                                 inquest::Level level = 3) {
-    return refused(
-        fmt::format("{} needs release {} on all nodes", feature, first_version_of(level)),
-        "finish the upgrade first: `inquest status` shows the versions");
-}
-
 class Translator {
  public:
     Translator(const ClusterState& state, const AskedHere& here) : state_(state), here_(here) {}
 
     Answer operator()(const wire::InviteChange& change) const {
         if (state_.level < keyless_token_level)
-            return needs_upgrade("`inquest invite`", keyless_token_level);
+            return refused(fmt::format("`inquest invite` needs release {} on all nodes",
+                                       first_version_of(keyless_token_level)),
+                           "finish the upgrade first: `inquest status` shows the versions");
         AgreedMember member{.id = state_.next_id(),
                             .name = change.name,
                             .role = change.role,
@@ -82,16 +76,13 @@ class Translator {
     Answer operator()(const wire::MaintenanceChange& change) const {
         const auto member = member_of(change.node);
         if (!member) return tl::unexpected(member.error());
-        // Below level 3 maintenance spares every node.
-        const bool keeps_vms = change.keeps_vms && state_.level >= 3;
-        return AskedChange{MaintenanceSet{*member, change.maintenance, keeps_vms}, {}};
+        return AskedChange{MaintenanceSet{*member, change.maintenance, change.keeps_vms}, {}};
     }
 
     Answer operator()(const wire::ConfirmOffChange& change) const {
         if (change.is_removed) return confirm_removed(change);
         const AgreedMember* node = state_.member(change.node);
-        if (node != nullptr && !node->condemnation && node->maintenance == Maintenance::on &&
-            state_.level >= 3)
+        if (node != nullptr && !node->condemnation && node->maintenance == Maintenance::on)
             return AskedChange{Condemned{.member = node->id,
                                          .incarnation = node->incarnation,
                                          .wall_seconds = std::time(nullptr),
@@ -107,7 +98,6 @@ class Translator {
     Answer operator()(const wire::ConfirmDevicesChange& change) const {
         const auto member = member_of(change.node);
         if (!member) return tl::unexpected(member.error());
-        if (state_.level < 4) return AskedChange{NoChange{}, {}};
         return AskedChange{DevicesConfirmed{*member, change.user}, {}};
     }
 
@@ -212,27 +202,20 @@ class Translator {
     }
 
     Answer operator()(const wire::ClusterTargetChange& change) const {
-        if (state_.level < 4) return needs_upgrade("`inquest cluster`", 4);
         return AskedChange{ClusterTargetSet{change.target_role}, {}};
     }
 
     Answer operator()(const wire::OvercommitChange& change) const {
-        if (state_.level < 3) return needs_upgrade("overcommit_percent");
         return AskedChange{OvercommitSet{change.percent}, {}};
     }
 
     Answer operator()(const wire::RecoveryChange& change) const {
-        if (state_.level < 3) return needs_upgrade("[recovery]");
         return AskedChange{RecoveryPolicySet{change.policy}, {}};
     }
 
-    Answer operator()(const NotifyTarget& target) const {
-        if (state_.level < 3) return needs_upgrade("a notification target");
-        return AskedChange{target, {}};
-    }
+    Answer operator()(const NotifyTarget& target) const { return AskedChange{target, {}}; }
 
     Answer operator()(FindingMuted mute) const {
-        if (state_.level < 4) return needs_upgrade("`inquest health mute`", 4);
         mute.wall_seconds = std::clamp<std::int64_t>(std::time(nullptr), 0, mute_wall_seconds_max);
         return AskedChange{std::move(mute), {}};
     }
@@ -240,7 +223,6 @@ class Translator {
     Answer operator()(const Notified& sent) const { return AskedChange{sent, {}}; }
 
     Answer operator()(const wire::PowerOnChange& change) const {
-        if (state_.level < 3) return needs_upgrade("`inquest fence on`");
         const auto member = member_of(change.node);
         if (!member) return tl::unexpected(member.error());
         const auto devices = devices_to_power_on(state_, *state_.member(*member));

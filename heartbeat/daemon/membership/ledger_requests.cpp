@@ -137,7 +137,7 @@ std::string LedgerRequests::ask(const wire::Request& request, AgreementRunner& r
     here.seconds_ahead = runner.agreement().seconds_ahead().value_or(0);
     auto entry = entry_for(*request.change, state, here);
     if (!entry) return wire::to_text(wire::ErrorReply{entry.error(), wire::Exit::failed});
-    if (auto* lifted = std::get_if<HoldLifted>(&entry->body); lifted != nullptr && state.level >= 1)
+    if (auto* lifted = std::get_if<HoldLifted>(&entry->body))
         lifted->last_fence_age = Duration::zero();  // an administrator's request skips the delay
     nlohmann::ordered_json reply;
     if (const auto* invited = std::get_if<Invited>(&entry->body))

@@ -28,7 +28,7 @@ agreement::Settings settings_of(const Identity& identity, const Timing& timing) 
     settings.ledger.seed = random_id();
     settings.boot = {identity.self, identity.incarnation, identity.boot_tag,
                      MachineId(identity.machine)};
-    settings.ledger = agreement::with_timeouts(settings.ledger, timing, 0);
+    settings.ledger = agreement::with_timeouts(settings.ledger, timing);
     return settings;
 }
 

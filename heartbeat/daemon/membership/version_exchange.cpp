@@ -3,6 +3,7 @@
 #include "heartbeat/base/service/clocks.hpp"
 #include "heartbeat/wire/bus/release_note.hpp"
 
+#include <algorithm>
 #include <chrono>
 
 namespace inquest::daemon {
@@ -10,11 +11,10 @@ namespace {
 
 constexpr Duration version_interval = std::chrono::seconds(2);
 
-/// Each member gets this node's version once in so many intervals. Older releases forget a
-/// version after five.
+/// Each member gets this node's version once in so many intervals. It forgets it after five.
 std::size_t version_turns(const ClusterState& state) {
     constexpr std::size_t at_once = 8;
-    return state.level < 2 ? 1 : (state.members.size() + at_once - 1) / at_once;
+    return std::max<std::size_t>(1, (state.members.size() + at_once - 1) / at_once);
 }
 
 }  // namespace

@@ -20,7 +20,7 @@ agreement::Settings settings_of(const Timing& timing, MemberId self, std::uint64
                        .window_entries = 16,
                        .caught_up_entries = 16,
                        .chunk_bytes_max = 1000};
-    settings.ledger = agreement::with_timeouts(settings.ledger, timing, 0);
+    settings.ledger = agreement::with_timeouts(settings.ledger, timing);
     return settings;
 }
 

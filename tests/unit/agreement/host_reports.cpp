@@ -13,7 +13,7 @@ TEST_CASE("host reports: a lost datagram keeps the last whole set of findings") 
     const placement::Findings two{{Finding::Kind::missing, "no bridge br0", 0, {VmUuid{}}},
                                   {Finding::Kind::preflight_done, "", 0, {VmUuid{}}}};
     const std::uint64_t digest = digest_of_findings(two);
-    const ResourceReport report{{.ready = true}, true, digest, 2};
+    const ResourceReport report{{.ready = true}, digest, 2};
     HostReports reports;
     const auto findings = [&] { return reports.hosts(Instant()).at(0).findings; };
     reports.take(n2, FindingReport{digest, two[1]});
@@ -21,9 +21,9 @@ TEST_CASE("host reports: a lost datagram keeps the last whole set of findings") 
     CHECK(findings() == nullptr);
     reports.take(n2, FindingReport{digest, two[0]});
     CHECK(*findings() == two);
-    reports.take(n2, ResourceReport{{}, true, 7, 1}, Instant());
+    reports.take(n2, ResourceReport{{}, 7, 1}, Instant());
     CHECK(*findings() == two);
-    reports.take(n2, ResourceReport{{}, true, digest_of_findings({}), 0}, Instant());
+    reports.take(n2, ResourceReport{{}, digest_of_findings({}), 0}, Instant());
     CHECK(findings() == nullptr);
 }
 
@@ -34,7 +34,7 @@ TEST_CASE("host reports: a lost datagram revives no announcement of an earlier b
     HostReports reports;
     const auto stands_after = [&](std::uint64_t reported, int seconds) {
         const Instant now = Instant() + std::chrono::seconds(seconds);
-        reports.take(n2, ResourceReport{{}, true, reported, 1}, now);
+        reports.take(n2, ResourceReport{{}, reported, 1}, now);
         return reports.hosts(now).at(0).findings != nullptr;
     };
     reports.take(n2, FindingReport{digest, announcement});
@@ -51,15 +51,15 @@ TEST_CASE("host reports: the wait for a last node begins while a pool still read
     HostReports reports;
     reports.take(n2, FindingReport{1, pool});
     reports.take(n2, FindingReport{1, cut});
-    reports.take(n2, ResourceReport{{}, true, 1, 2}, Instant());
+    reports.take(n2, ResourceReport{{}, 1, 2}, Instant());
     CHECK(reports.hosts(Instant()).at(0).lately_lacking.empty());
     reports.take(n2, FindingReport{2, pool});
-    reports.take(n2, ResourceReport{{}, true, 2, 1}, Instant());
+    reports.take(n2, ResourceReport{{}, 2, 1}, Instant());
     CHECK(reports.hosts(Instant()).at(0).lately_lacking.size() == 1);
 }
 
 TEST_CASE("host reports: the longest ones fit a datagram, and read back") {
-    ResourceReport report{.is_detailed = true};
+    ResourceReport report;
     report.resources.copies.resize(placement::copies_max);
     report.resources.memory.pools.resize(huge_page_pools_max);
     const FindingReport finding{

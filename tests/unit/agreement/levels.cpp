@@ -39,24 +39,12 @@ void append_to(AgreementWorld& world, MemberId member, wire::Bytes bytes) {
     world.inject(member, world.coordinator(), Channel::ledger, body_of(message));
 }
 
-}  // namespace
-
-TEST_CASE("agreement: the level rises when every member that has joined reads it") {
-    AgreementWorld world(60);
-    world.grow_to(3);
-    REQUIRE(world.run_until(10s, [&] { return world.state(1).level == supported_level; }));
-    world.run(1s);
-    for (int number = 1; number <= 3; ++number) CHECK(world.state(number).level == supported_level);
-    CHECK(world.fault() == "");
-}
-
-TEST_CASE("agreement: the level waits for a member that has not told what it reads") {
-    AgreementWorld world(64);
+/// Three members are down, and each has the same snapshot of that level on its disk.
+void stop_at(AgreementWorld& world, Level level) {
     world.grow_to(3);
     world.run(2s);
-    // All three begin again from a snapshot of level 0, as after an upgrade.
     ClusterState old = world.state(1);
-    old.level = 0;
+    old.level = level;
     const ledger::Ledger& ledger = world.member(1).ledger();
     ledger::Restored kept;
     kept.term = ledger.term();
@@ -68,12 +56,87 @@ TEST_CASE("agreement: the level waits for a member that has not told what it rea
     for (int number = 1; number <= 3; ++number) world.crash(id(number));
     world.run(1s);
     for (int number = 1; number <= 3; ++number) world.disk(id(number)).kept = kept;
-    world.start(id(1));
-    world.start(id(2));
-    world.run(10s);
-    CHECK(world.state(1).level == 0);
-    world.start(id(3));
-    CHECK(world.run_until(10s, [&] { return world.state(1).level == supported_level; }));
+}
+
+/// Its peers vote for it and acknowledge each entry, but report no level.
+void step_beside_old(Agreement& member, Instant now, const agreement::Event& event) {
+    agreement::Actions actions;
+    member.step(now, event, actions);
+    for (const agreement::Action& action : actions) {
+        if (const auto* write = std::get_if<ledger::Persist>(&action))
+            step_beside_old(member, now, ledger::Persisted{write->number});
+        const auto* sent = std::get_if<SendMessage>(&action);
+        if (sent == nullptr || sent->channel != Channel::ledger) continue;
+        const auto asked = wire::decode(sent->body, wire::LedgerRoute{id(1), sent->to}).value();
+        ledger::Message reply{sent->to, id(1), asked.term, {}};
+        if (const auto* vote = std::get_if<ledger::VoteRequest>(&asked.body))
+            reply.body = ledger::VoteReply{vote->stage, ledger::VoteReply::Answer::yes};
+        else if (const auto* append = std::get_if<ledger::Append>(&asked.body))
+            reply.body = ledger::AppendAccepted{append->previous + append->entries.size()};
+        step_beside_old(member, now, agreement::Heard{sent->to, Channel::ledger, body_of(reply)});
+    }
+}
+
+}  // namespace
+
+TEST_CASE("agreement: a majority raises an old ledger to level 4, and level 5 waits for all") {
+    for (Level level = 0; level <= oldest_running_level; ++level) {
+        CAPTURE(level);
+        AgreementWorld world(64);
+        stop_at(world, level);
+        world.start(id(1));
+        world.run(10s);
+        CHECK(world.state(1).level == level);
+        CHECK(world.member(1).is_caught_up() == (level == oldest_running_level));
+        const RequestId request = world.ask(id(1), ArmedSet{Armed::yes}, 30s);
+        world.start(id(2));
+        CHECK(world.fate(request) == "accepted");
+        world.run(10s);
+        for (const int number : {1, 2}) {
+            CHECK(world.state(number).level == oldest_running_level);
+            CHECK(world.member(number).is_caught_up());
+        }
+        world.start(id(3));
+        CHECK(world.run_until(10s, [&] { return world.state(3).level == supported_level; }));
+    }
+}
+
+TEST_CASE("agreement: among older programs a coordinator decides nothing, and steps down") {
+    AgreementWorld world(65);
+    stop_at(world, 3);
+    Settings settings;
+    settings.ledger.self = id(1);
+    Instant now{1h};
+    Agreement member = Agreement::open(settings, world.disk(id(1)).kept, now).value();
+    const std::uint64_t stored = member.state().index;
+    const auto step = [&](const agreement::Event& event) { step_beside_old(member, now, event); };
+    const auto run = [&](Duration time, bool until_coordinates) {
+        for (const Instant end = now + time; now < end; now += 50ms) {
+            step(Wake{});
+            if (member.coordinates() == until_coordinates) return;
+        }
+    };
+    run(10s, true);
+    REQUIRE(member.coordinates());
+
+    ClusterEntry own = entry(ArmedSet{Armed::yes}, 7);
+    own.asked_by = id(1);
+    step(Ask{own, now + 1min});
+    ClusterEntry other = entry(ArmedSet{Armed::yes}, 8);
+    other.asked_by = id(2);
+    step(agreement::Heard{id(2), Channel::request, encode(Request(other))});
+    step(Proposals{.condemn = {{id(3), 3s, {}}}});
+    run(4s, false);
+    REQUIRE(member.coordinates());
+    // Only the empty entry of the new term was written.
+    CHECK(member.state().index == stored + 1);
+    CHECK(member.ledger().log().last() == ledger::Index(stored + 1));
+    CHECK(member.request_status(own.request)->blocker == Blocker::node_behind);
+    CHECK(member.ledger_view().grants);
+    CHECK_FALSE(member.is_caught_up());
+    CHECK_FALSE(member.has_recent_read_barrier(now));
+    run(2s, false);
+    CHECK_FALSE(member.coordinates());
 }
 
 TEST_CASE("agreement: a member whose program is too old takes no part, and grants on") {

@@ -48,7 +48,7 @@ TEST_CASE("agreement: a founder leads what its first entries say") {
     CHECK(world.state(1).paths.size() == 2);
     CHECK(world.state(1).keys.size() == 1);
     CHECK(voting(world.state(1)) == std::vector{1});
-    CHECK(world.heard(1).applied.size() == founding().size());
+    CHECK(world.heard(1).applied.size() == founding().size() + 1);
     CHECK(world.fault() == "");
 }
 
@@ -59,7 +59,7 @@ TEST_CASE("agreement: who is invited follows, joins, and gets a vote") {
         CHECK(voting(world.state(number)) == std::vector{1, 2, 3});
         CHECK(world.state(number) == world.state(1));
     }
-    CHECK(world.heard(3).applied.size() > founding().size());
+    CHECK(world.heard(3).applied.size() > founding().size() + 1);
     CHECK(world.unheard() == 0);
     CHECK(world.fault() == "");
 }

@@ -57,31 +57,12 @@ TEST_CASE("restored voter: it waits for a voter that is younger than the copy") 
     CHECK((copy.voter.awaited(copy.replica) == std::vector{id(4)}));
 }
 
-TEST_CASE("restored voter: it follows a release that answers no query only below level 4") {
-    for (const int level : {3, 4}) {
-        Copy copy;
-        copy.replica.state.level = static_cast<Level>(level);
-        CHECK_FALSE(copy.follows(5));
-        copy.replica.now += 11s;
-        CHECK_FALSE(copy.follows(5));
-        CHECK(copy.voter.lacks_entries(copy.replica));
-        CHECK(copy.follows(5) == (level == 3));
-    }
-}
-
-TEST_CASE("restored voter: a candidate of an older release needs the word of all voters too") {
+TEST_CASE("restored voter: no wait makes it follow a leader that answers no query") {
     Copy copy;
-    copy.replica.state.level = 3;
-    for (int round = 0; round < 3; ++round) {
-        CHECK_FALSE(copy.votes(5, 7));
-        CHECK(copy.voter.lacks_entries(copy.replica));
-        copy.replica.now += 11s;
-    }
-    CHECK_FALSE(copy.votes(6, 7));
-    CHECK((copy.voter.awaited(copy.replica) == std::vector{id(3)}));
-    copy.hear(3, 9);
-    CHECK_FALSE(copy.votes(7, 7));
-    CHECK(copy.votes(7, 9));
+    CHECK_FALSE(copy.follows(5));
+    copy.replica.now += 1h;
+    CHECK_FALSE(copy.follows(5));
+    CHECK(copy.voter.lacks_entries(copy.replica));
 }
 
 }  // namespace inquest::test::restored_voter_test

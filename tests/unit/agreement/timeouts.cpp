@@ -57,10 +57,9 @@ TEST_CASE("agreement: an idle cluster with slow heartbeats has less to do") {
     CHECK(idle_steps(world) < usual * 2 / 3);
 }
 
-TEST_CASE("agreement: below level 4 a coordinator is as frequent as 0.4 may expect") {
-    CHECK(with_timeouts({}, slow, 3).append_interval == 100ms);
-    CHECK(with_timeouts({}, slow, 4).append_interval == 500ms);
-    CHECK(with_timeouts({}, Timing{}, 4).append_interval == 100ms);
+TEST_CASE("agreement: with slow timings the coordinator sends fewer heartbeats") {
+    CHECK(with_timeouts({}, slow).append_interval == 500ms);
+    CHECK(with_timeouts({}, Timing{}).append_interval == 100ms);
 }
 
 }  // namespace inquest::test::timeouts_test

@@ -17,14 +17,16 @@ namespace {
 /// One that asks to be woken at one instant again and again would hang the daemon.
 constexpr int wakes_at_once_max = 50;
 
-/// What `inquest init` writes: entries that stand from the beginning, term 1.
+/// Committed entries of term 1, so that each newcomer replays some of an old level.
 ledger::Restored founded() {
     ledger::Voters first_voters;
     first_voters.push_back(id(1));
     ledger::Restored restored = ledger::beginning(first_voters);
     restored.term = ledger::Term(1);
     restored.vote = id(1);
-    for (const ClusterEntry& said : founding()) {
+    std::vector<ClusterEntry> entries = founding();
+    entries.push_back(entry(LevelSet{supported_level, "0.6"}));
+    for (const ClusterEntry& said : entries) {
         restored.entries.push_back({.index = ledger::Index(restored.entries.size() + 1),
                                     .term = restored.term,
                                     .kind = ledger::EntryKind::command,
