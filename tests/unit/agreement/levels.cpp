@@ -125,7 +125,9 @@ TEST_CASE("agreement: among older programs a coordinator decides nothing, and st
     ClusterEntry other = entry(ArmedSet{Armed::yes}, 8);
     other.asked_by = id(2);
     step(agreement::Heard{id(2), Channel::request, encode(Request(other))});
-    step(Proposals{.condemn = {{id(3), 3s, {}}}});
+    Proposals proposals;
+    proposals.condemn.push_back({id(3), 3s, {}});
+    step(proposals);
     run(4s, false);
     REQUIRE(member.coordinates());
     // Only the empty entry of the new term was written.
