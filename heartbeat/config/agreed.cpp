@@ -65,7 +65,6 @@ class Comparison {
         compare_paths();
         if (wanted_.cluster.timing != state_.timing)
             result_.changes.emplace_back(TimingSet{wanted_.cluster.timing});
-        warn_of_old_muxes();
         // The reader may have raised this value, so the change is not what the file says.
         for (const Complaint& warning : wanted_.warnings) {
             if (warning.key == "timing.boot_grace") result_.complaints.push_back(warning);
@@ -73,7 +72,7 @@ class Comparison {
         compare_members();
         for (Wanted::Change& change : fence_steps(state_, wanted_.cluster))
             result_.changes.push_back(std::move(change));
-        // Last, because a cluster below level 3 refuses it. A file without the key changes nothing.
+        // A file without the key changes nothing.
         const std::optional<std::uint16_t> percent = wanted_.cluster.overcommit_percent;
         if (percent && percent != state_.overcommit_percent)
             result_.changes.emplace_back(OvercommitSet{*percent});
@@ -177,13 +176,6 @@ class Comparison {
     void complain(std::string where, std::string what, std::string remedy) {
         result_.complaints.push_back({Severity::error, cluster_file, 0, std::move(where),
                                       std::move(what), std::move(remedy)});
-    }
-    void warn_of_old_muxes() {
-        if (state_.level < 3 && state_.timing.watchdog >= old_mux_watchdog &&
-            wanted_.cluster.timing.watchdog < old_mux_watchdog)
-            warn("timing.watchdog",
-                 "a node with watchdog-mux that still runs release 0.3 does not start below 141s",
-                 "upgrade all nodes first");
     }
     void warn(std::string where, std::string what, std::string remedy) {
         result_.complaints.push_back({Severity::warning, cluster_file, 0, std::move(where),

@@ -15,7 +15,7 @@
 
 namespace inquest::config {
 
-/// The `timing.watchdog` that release 0.3 needs for watchdog-mux, and that its wizard has set.
+/// Setup once chose this `timing.watchdog` for watchdog-mux, so a cluster may still have it.
 inline constexpr Duration old_mux_watchdog = std::chrono::seconds(141);
 
 /// cluster.toml as inquestd writes it: read_cluster_alone() gives the same configuration back.

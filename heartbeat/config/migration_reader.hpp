@@ -15,8 +15,7 @@ std::optional<std::string> read_migration(const Value& root, Complaints& complai
 /// The same for the node.toml of a folder.
 std::optional<std::string> migration_uri(const std::filesystem::path& folder);
 
-/// Exists beside node.toml while Inquest manages libvirt's certificates. It is no key of node.toml,
-/// which release 0.3 must still be able to read.
+/// Exists beside node.toml while Inquest manages libvirt's certificates.
 inline constexpr const char* managed_tls_file = "migration-tls";
 bool has_managed_tls(const std::filesystem::path& folder);
 

@@ -91,7 +91,7 @@ RecoveryPolicy read_recovery(const Section& table, const std::vector<PathConfig>
     return policy;
 }
 
-/// Release 0.4 refuses a file with a newer key, so the defaults of those are left out.
+/// Leaves out `mend_bonds` and the migration paths while they have their defaults.
 std::string render_recovery(const RecoveryPolicy& policy) {
     return fmt::format(
         "\n[recovery]\non_storage_loss = \"{}\"\nstorage_timeout = \"{}\"\nfence_unguarded = {}\n"

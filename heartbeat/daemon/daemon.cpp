@@ -228,7 +228,7 @@ ReplyContext Daemon::reply_context() const {
             .uplinks = guard_->uplinks(),
             .kept = supervisor_.is_there(),
             .preflight = guard.preflight(),
-            .guard = guard.status() && guard.guard_protocol() >= 1 ? &*guard.status() : nullptr};
+            .guard = guard.status() ? &*guard.status() : nullptr};
 }
 
 void Daemon::take(EventLogOutput output) {

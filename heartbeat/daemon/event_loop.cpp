@@ -40,7 +40,7 @@ void EventLoop::wake() {
     // 1. Give the core its inputs. A VM that has just started must count before the next feed.
     lease_.accept_watchdog();
     lease_.track_newly_guarded_vms();
-    if (lease_.update_arming(guard_.ignores_disarm())) guard_.client().send_desired_state();
+    if (lease_.update_arming()) guard_.client().send_desired_state();
     const Clocks clocks = read_clocks();
     receive_heartbeats(clocks);
     guard_.client().receive();
@@ -58,9 +58,7 @@ void EventLoop::wake() {
     core_.arm_timer();
 
     // 4. Do the work that must not delay a heartbeat.
-    if (const AgreementRunner* runner = membership_.runner();
-        runner != nullptr && runner->agreement().state().level >= full_size_level)
-        size_prober_.tick(clocks, core_.node());
+    if (membership_.runner() != nullptr) size_prober_.tick(clocks, core_.node());
     membership_.submit_token_use();
     mend_bonds(clocks);
     health_.check(clocks);

@@ -24,7 +24,7 @@ bool is_open_at(const AgreedMember& member, MemberId self) {
 void PowerOnOrders::step(const Context& context, StepWriter& out) {
     const ClusterState& state = context.state;
     is_waiting_ = false;
-    if (state.level < 3 || (!started_at_ && !context.has_coordinator)) return;
+    if (!started_at_ && !context.has_coordinator) return;
     if (!started_at_) started_at_ = state.index;
     std::erase_if(targets_, [&](const auto& one) { return state.member(one.first) == nullptr; });
     for (const AgreedMember& member : state.members) {

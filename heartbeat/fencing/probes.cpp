@@ -75,7 +75,7 @@ void Probes::update_from(const ClusterState& state, Instant now) {
             one.due = now + random_.below(first_within);
         one.askers = askers_of(state, one);
         const std::string gap_before = one.gap;
-        if (state.level >= 1) one.gap = storage_fence_gap(state, one.device, one.target);
+        one.gap = storage_fence_gap(state, one.device, one.target);
         const AgreedMember& target = *state.member(one.target);
         if (const Contradiction* found = contradiction_of(target, one.device.name))
             one.gap = contradiction_cause(target, *found);
@@ -144,7 +144,7 @@ void Probes::take_peer_success(MemberId by, const std::string& device, MemberId 
     if (peer == one->askers.end()) return;
     const std::int64_t count = std::ssize(one->askers);
     const std::int64_t places = (std::ranges::find(one->askers, self_) - peer + count) % count;
-    // A peer of an older release probes out of turn, and could put this member off for ever.
+    // A peer that probes out of turn must not put this member off for ever.
     one->due = std::min(now + wait_for_turn(places), one->seen + 2 * count * turn_length);
 }
 

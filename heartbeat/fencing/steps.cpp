@@ -26,8 +26,7 @@ RequestId StepWriter::ask(ClusterEntry::Body body, Duration within) {
 
 bool StepWriter::confirm(const Context& context) {
     if (context.has_recent_read_barrier) return true;
-    if (context.state.level < 3 || !context.has_coordinator || context.now < barrier_due_)
-        return false;
+    if (!context.has_coordinator || context.now < barrier_due_) return false;
     barrier_due_ = context.now + confirmation_lifetime;
     ask(NoChange{}, confirmation_lifetime);
     return false;

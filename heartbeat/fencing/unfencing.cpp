@@ -118,7 +118,6 @@ void Unfencing::update_from(const Context& context, StepWriter& out) {
     const AgreedMember* self = context.state.member(self_);
     if (self == nullptr) return;
     name_ = self->name;
-    level_ = context.state.level;
     std::vector<Device> planned;
     for (const FenceLevel& level : self->fence.levels) {
         for (const FenceMethod& part : level) {
@@ -161,11 +160,9 @@ void Unfencing::step(const Context& context, StepWriter& out) {
     for (Device& device : devices_) {
         if (!is_accepted) {
             out.cancel(device.query);
+            out.cancel(device.command);
             device.needs_alert = false;
         }
-        const bool is_committed = device.begun != 0;
-        if (!is_accepted || (!is_committed && !(is_in_touch && is_idle_)))
-            out.cancel(device.command);
         if (!is_accepted || !is_in_touch) continue;
         if (device.failures >= quick_tries && is_awaited_by_a_vm(context.state, device.settings))
             device.due = std::min(device.due, device.failed_at + awaited_retry_pause);
@@ -175,16 +172,11 @@ void Unfencing::step(const Context& context, StepWriter& out) {
 }
 
 /// The node is idle while no VM runs here and this boot owns none, so that the guard cannot have a
-/// start pending. Only the hold of all starts lets that outlast an assignment or a silent guard.
+/// start pending.
 void Unfencing::note_idleness(const Context& context) {
-    if (has_access())
-        is_idle_ = false;
-    else if (holds_starts())
-        is_idle_ = context.guests != RunningVms::some;
-    else
-        is_idle_ =
-            context.guests == RunningVms::none && !owns_any_in(context.state, self_, incarnation_);
-    if (!is_idle_ || level_ < 3) return;
+    is_idle_ = !has_access() && context.guests == RunningVms::none &&
+               !owns_any_in(context.state, self_, incarnation_);
+    if (!is_idle_) return;
     // The unfencing goes on beside the VMs on other storage, also in the daemon's next run.
     for (Device& device : devices_) {
         if (access(device) == Access::restored) continue;
@@ -218,27 +210,21 @@ void Unfencing::check(Device& device, const Context& context, StepWriter& out) {
 void Unfencing::lift(Device& device, const Context& context, StepWriter& out) {
     const ClusterState& state = context.state;
     const AgreedMember& self = *state.member(self_);
-    const bool may_lift_beside_vms = state.level >= 3 && access(device) == Access::doubtful &&
-                                     device.is_checked && context.has_only_own_vms;
+    const bool may_lift_beside_vms =
+        access(device) == Access::doubtful && device.is_checked && context.has_only_own_vms;
     if (device.command || access(device) == Access::restored) return;
     if (!is_idle_ && !may_lift_beside_vms) return;
-    if (state.level < 3) {
-        if (context.now < device.due || !out.confirm(context)) return;
-        device.begun = 0;
-    } else {
-        const auto& announced = device.announcement;
-        const bool is_fresh =
-            announced && context.now - announced->asked_at <= confirmation_lifetime;
-        if (!is_fresh && context.now >= device.due)
-            device.announcement = Announcement{
-                out.ask(UnfencingBegun{self_, incarnation_, device.settings.name, state.index},
-                        confirmation_lifetime),
-                context.now};
-        const HandledRequest* handled = is_fresh ? state.request(announced->request) : nullptr;
-        if (handled == nullptr || handled->outcome != EntryRefusal::none) return;
-        device.begun = handled->index;
-        device.announcement.reset();
-    }
+    const auto& announced = device.announcement;
+    const bool is_fresh = announced && context.now - announced->asked_at <= confirmation_lifetime;
+    if (!is_fresh && context.now >= device.due)
+        device.announcement = Announcement{
+            out.ask(UnfencingBegun{self_, incarnation_, device.settings.name, state.index},
+                    confirmation_lifetime),
+            context.now};
+    const HandledRequest* handled = is_fresh ? state.request(announced->request) : nullptr;
+    if (handled == nullptr || handled->outcome != EntryRefusal::none) return;
+    device.begun = handled->index;
+    device.announcement.reset();
     out.cancel(device.query);
     device.command = out.run(DeviceCommand::Action::on, device.settings, self);
 }
@@ -281,7 +267,7 @@ void Unfencing::take_lift(Device& device, const CommandResult& result, Instant n
     device.failures = 0;
     device.bars_starts = false;
     device.due = now + check_interval;
-    if (device.begun != 0) out.ask(OrderEnded{self_, device.begun}, end_reported_within);
+    out.ask(OrderEnded{self_, device.begun}, end_reported_within);
     if (std::exchange(device.has_alerted, false))
         out.alert(
             {name_, "cut-off", "connected",
@@ -290,7 +276,7 @@ void Unfencing::take_lift(Device& device, const CommandResult& result, Instant n
 
 std::string Unfencing::error_of(const Device& device) const {
     const std::string& name = device.settings.name;
-    const bool is_lifted_soon = is_idle_ || (level_ >= 3 && access(device) == Access::doubtful);
+    const bool is_lifted_soon = is_idle_ || access(device) == Access::doubtful;
     if (!is_lifted_soon)
         return fmt::format(
             "its storage access is not confirmed yet; {} unfences it when no guarded VM runs here",

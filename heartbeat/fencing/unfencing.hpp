@@ -5,8 +5,8 @@
 // reservations need that registration after every boot. It does so again after an attempt on this
 // boot, and when the minutely check finds it cut.
 //
-// A late "on" would lift the next cut. So from level 3 on the node commits the order first, and the
-// cluster does not count a cut that races it. Below that level it unfences only without VMs.
+// A late "on" would lift the next cut. So the node commits the order first, and the cluster does
+// not count a cut that races it.
 #pragma once
 
 #include "heartbeat/fencing/steps.hpp"
@@ -33,8 +33,6 @@ class Unfencing {
     /// the next step sees the state.
     void attempted(std::uint64_t index);
 
-    /// No guarded VM may start, because below level 3 the node could then lift no cut.
-    bool holds_starts() const { return level_ < 3 && is_idle_; }
     struct VmHold {
         std::string why;
         bool bars_start = false;  ///< false: a VM that is here already may restart
@@ -65,7 +63,7 @@ class Unfencing {
         std::optional<CommandId> query{};
         std::optional<CommandId> command{};
         std::optional<Announcement> announcement{};
-        std::uint64_t begun = 0;     ///< index of the UnfencingBegun of `command`; 0: below level 3
+        std::uint64_t begun = 0;     ///< index of the UnfencingBegun of `command`
         bool is_checked = false;     ///< its status was asked since it became doubtful
         bool needs_alert = false;    ///< it has reported off
         bool has_alerted = false;    ///< and the alert has yet to be resolved
@@ -87,7 +85,6 @@ class Unfencing {
     MemberId self_;
     Incarnation incarnation_;
     std::string name_;
-    Level level_ = 0;
     std::map<std::string, Access> access_;  ///< by Device::key
     std::uint64_t heeded_ = 0;              ///< the newest attempt that is dealt with
     std::vector<Device> devices_;

@@ -8,10 +8,9 @@
 
 namespace inquest::fencing {
 
-/// Below level 3 no report names single VMs.
 std::string node_hold(const Unfencing& access, const ClusterState& state) {
     const auto is_held = [&](const GuardedVm& vm) { return access.hold_on(vm).has_value(); };
-    return state.level < 3 || std::ranges::all_of(state.vms.list, is_held) ? access.error() : "";
+    return std::ranges::all_of(state.vms.list, is_held) ? access.error() : "";
 }
 
 void report_holds(const Unfencing& access, const ClusterState& state,

@@ -79,8 +79,7 @@ class Replay {
     }
 
     void on_lost() {
-        if (fault_ == Fault::panic && model_.announces_panic && state_.level >= 3)
-            condemn(Cause::panic);
+        if (fault_ == Fault::panic && model_.announces_panic) condemn(Cause::panic);
         for (const agreement::PowerQuery& query : monitor_.due(state_, reachability_, at(now_))) {
             const FenceDevice* device = state_.device(query.device.name);
             const Duration takes = model_.devices.at(device->name).query;
@@ -132,8 +131,7 @@ class Replay {
         std::erase_if(silent, [&](const std::string& device) {
             return !model_.devices.at(device).is_run_by_all_voters;
         });
-        const FenceContext context{
-            executors_, {}, state_.level >= 3 ? level_reporting_off() : std::nullopt, silent};
+        const FenceContext context{executors_, {}, level_reporting_off(), silent};
         auto next = next_fence(state_, node(), context, waits);
         return next && !tried_.contains(next->fence_level) ? next : std::nullopt;
     }

@@ -97,9 +97,6 @@ void add_devices(const ClusterState& state, const Index& index, const Survivors&
         copy.run_by = {has_runner ? model.survivor() : node.id};
         std::erase_if(copy.plugs, [&](const FencePlug& plug) { return plug.member != node.id; });
         if (is_ceph(device) && has_monitor(copy, node.id)) model.has_ceph_monitor = true;
-        // Below level 3 each daemon keeps the "on" to itself.
-        if (state.level < 3 && device.proves == FenceProof::power && modelled.is_ready)
-            node.reported_on.push_back(device.name);
     }
 }
 

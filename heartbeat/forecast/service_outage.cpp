@@ -44,12 +44,12 @@ Outage after_failed_storage(const NodeModel& model, const HasAction& recovers) {
                 "; I/O errors of a shared file count as a hang"};
 }
 
-/// The fence takes as long as for a host that hangs. Its watchdog counts from cluster level 4 on.
+/// The fence takes as long as for a host that hangs.
 Outage after_hung_storage(const NodeModel& model, const HasAction& recovers) {
     if (std::string why = why_no_move(model, recovers); !why.empty()) return {{}, std::move(why)};
     NodeModel alive = model;
     alive.state.timing.condemn_after = Duration::zero();
-    if (model.state.level < 4 || !can_self_fence(model.node())) {
+    if (!can_self_fence(model.node())) {
         std::erase_if(alive.node().fence.levels,
                       [](const auto& level) { return !has_device(level); });
         if (alive.node().fence.levels.empty()) return {{}, "it has no fence device"};

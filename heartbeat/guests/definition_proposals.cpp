@@ -25,7 +25,7 @@ void DefinitionProposals::submit_pending(const ClusterState& state,
 bool DefinitionProposals::stands(const ClusterState& state,
                                  const wire::DefinitionProposal& proposal) {
     const GuardedVm* vm = owned_here(state.vms, proposal.uuid, proposal.epoch, here_);
-    return vm != nullptr && state.level >= 1 && digests_.of(*vm) == proposal.digest;
+    return vm != nullptr && digests_.of(*vm) == proposal.digest;
 }
 
 bool DefinitionProposals::advance(const ClusterState& state, const LedgerRequests& requests,
@@ -55,10 +55,9 @@ bool DefinitionProposals::advance(const ClusterState& state, const LedgerRequest
     const bool is_agreed = vm.settings.definition.text() == proposal.definition &&
                            vm.settings.disks == proposal.disks &&
                            vm.settings.evidence == proposal.evidence && name.empty();
-    const bool needs_level =
-        (!name.empty() && state.level < 3) ||
+    const bool is_too_long =
         proposal.definition.size() > limits_at(state.level).definition_bytes_of_vm;
-    if (proposal.definition.empty() || is_agreed || needs_level) return false;
+    if (proposal.definition.empty() || is_agreed || is_too_long) return false;
     // The state holds only a few incomplete definitions. A node sends one at a time, and backs off
     // if those of other nodes have evicted its own.
     const auto sends = [](const auto& one) { return one.second.sends_definition; };

@@ -106,9 +106,8 @@ wire::MoveParameters move_parameters(const ClusterState& state, const GuardedVm&
                                      const placement::Scheduler& scheduler,
                                      const placement::Hosts& hosts) {
     using Destination = wire::DestinationState;
-    wire::MoveParameters parameters{.request = vm.move,
-                                    .timeout = migration_timeout(vm.settings),
-                                    .can_report_failure = state.level >= 3};
+    wire::MoveParameters parameters{
+        .request = vm.move, .timeout = migration_timeout(vm.settings), .can_report_failure = true};
     // The order may be old, as after a wait for a backup.
     if (vm.move.cause == MoveCause::network &&
         (state.armed == Armed::no || on_network_loss(state, vm) != OnNetworkLoss::recover ||
@@ -118,9 +117,7 @@ wire::MoveParameters move_parameters(const ClusterState& state, const GuardedVm&
     const auto host = std::ranges::find(hosts, vm.destination, &placement::Host::member);
     const AgreedMember* destination = state.member(vm.destination);
     if (host != hosts.end()) parameters.report_age = std::min(host->age, migration_timeout_max);
-    // A guard of release 0.3 reports no preflight checks.
-    parameters.can_share =
-        state.level >= 3 && host != hosts.end() && host->resources.reports_preflight;
+    parameters.can_share = host != hosts.end() && host->resources.reports_preflight;
     const bool may_migrate = vm.move.cause != MoveCause::storage;
     // The guard must not answer a failed migration with a restart that would fail too.
     if (may_migrate && scheduler.lacks_for_start(vm, vm.destination))
@@ -167,11 +164,10 @@ bool may_await_start(const GuardedVm& vm, const placement::Hosts& hosts) {
            owner->resources.as_of < vm.owner->index;
 }
 
-/// Below level 3 a start that is given up would use one of the VM's restarts.
 std::string next_node_name(const ClusterState& state, const GuardedVm& vm,
                            const placement::Scheduler& scheduler) {
     const AgreedMember* next = state.member(placement::next_node(scheduler, vm));
-    if (next == nullptr || state.level < 3) return "";
+    if (next == nullptr) return "";
     return placement::stays_with_last_node(scheduler, vm) ? "" : next->name;
 }
 
@@ -296,9 +292,8 @@ wire::VmGoal goal_of(const ClusterState& state, const GuardedVm& vm, const ThisB
     // A co-owner inherits a VM even if it does not reach the newest disks.
     if (vm.drift.what != VmDrift::What::none && vm.drift.member != here.self) return Goal::stop;
     if (shall_run_at(vm, here.self)) return Goal::run;
-    if (!is_moving_to(vm, vm.destination)) return Goal::stop;
-    // No other node may own a VM that has drifted. From cluster level 3 on its guard ends the move.
-    return vm.drift.what == VmDrift::What::none || state.level >= 3 ? Goal::leave : Goal::run;
+    // A VM that has drifted may have no other owner, so its guard ends the move.
+    return is_moving_to(vm, vm.destination) ? Goal::leave : Goal::stop;
 }
 
 wire::WhenIsolated when_isolated(const ClusterState& state, const GuardedVm& vm) {
@@ -324,7 +319,7 @@ wire::DesiredState desired_state_of(const ClusterState& state, const ThisBoot& h
         .incarnation = here.incarnation,
         .condemned = self != nullptr && self->condemnation &&
                      self->condemnation->incarnation == here.incarnation,
-        .syncs_definitions = state.level >= 1,
+        .syncs_definitions = true,
         .disks_max = static_cast<std::uint16_t>(limits_at(state.level).disks_of_vm),
         .unguardings = unguardings(state, here.self),
         .definition_bytes_max =
@@ -379,13 +374,12 @@ wire::DesiredState desired_state_of(const ClusterState& state, const ThisBoot& h
 
 placement::HypervisorStatus hypervisor_status(const ClusterState& state, MemberId self,
                                               const std::optional<wire::GuardStatus>& guard_status,
-                                              const wire::Preflight* preflight,
-                                              std::uint8_t guard_protocol, bool leased) {
+                                              const wire::Preflight* preflight, bool leased) {
     if (!guard_status) return {};
     placement::HypervisorStatus seen{.ready = leased && guard_status->error.empty(),
                                      .memory = guard_status->memory,
                                      .vcpus = guard_status->vcpus,
-                                     .reports_preflight = guard_protocol >= 2};
+                                     .reports_preflight = true};
     if (preflight != nullptr) seen.findings = placement_findings(*preflight, state, self);
     if (state.level >= 5) report_unguarded(guard_status->unguarded, seen.findings);
     for (const wire::VmStatus& vm : guard_status->vms) {
@@ -449,38 +443,12 @@ std::optional<VmHandover> handover_of(const ClusterState& state, const wire::Han
     return entry;
 }
 
-std::vector<wire::MoveEnd> move_ends_for_guard_0_3(const GuardedVms& vms,
-                                                   const wire::GuardStatus& guard_status) {
-    std::vector<wire::MoveEnd> ends;
-    for (const wire::VmStatus& seen : guard_status.vms) {
-        const GuardedVm* vm = vms.vm(seen.uuid);
-        if (vm == nullptr || seen.state != wire::VmState::running) continue;
-        wire::MoveEnd end{.uuid = vm->uuid, .epoch = seen.epoch, .move = vm->move.index};
-        if (vm->move.is_cancelled) {
-            end.cause = FailedMove::Cause::cancelled;
-        } else if (vm->move.is_live_only) {
-            // That guard restarts a VM whose migration fails, so the command must allow it.
-            end.cause = FailedMove::Cause::needs_restart;
-            end.why = "inquest-guardd is of release 0.3 on the VM's node; restart it there";
-        } else {
-            continue;
-        }
-        ends.push_back(std::move(end));
-    }
-    return ends;
-}
-
 std::optional<VmFailed> failure_of(const GuardedVms& vms, const wire::VmFailureReport& failure,
                                    const ThisBoot& here) {
     const GuardedVm* vm = owned_here(vms, failure.uuid, failure.epoch, here);
     if (vm == nullptr) return std::nullopt;
     const auto is_it = [&](const VmFailure& recorded) {
-        // Older levels record these two under other kinds.
-        const bool is_same_kind = recorded.what == failure.what ||
-                                  (recorded.what == VmFailure::What::crashed &&
-                                   failure.what == VmFailure::What::shut_down) ||
-                                  (is_failed_start(recorded.what) && is_failed_start(failure.what));
-        return is_same_kind && recorded.epoch == vm->epoch &&
+        return recorded.what == failure.what && recorded.epoch == vm->epoch &&
                recorded.wall_seconds == failure.wall_seconds;
     };
     if (std::any_of(vm->failures.begin(), vm->failures.end(), is_it)) return std::nullopt;

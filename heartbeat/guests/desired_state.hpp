@@ -61,8 +61,7 @@ wire::DesiredState desired_state_of(const ClusterState& state, const ThisBoot& h
 /// This node's input to placement. `preflight`: the newest of any age, or null.
 placement::HypervisorStatus hypervisor_status(const ClusterState& state, MemberId self,
                                               const std::optional<wire::GuardStatus>& guard_status,
-                                              const wire::Preflight* preflight,
-                                              std::uint8_t guard_protocol, bool leased);
+                                              const wire::Preflight* preflight, bool leased);
 
 /// True if VMs run here, and all of them may keep running without a lease.
 bool all_outlive_lease(const ClusterState& state, const wire::GuardStatus& guard_status,
@@ -74,10 +73,6 @@ std::optional<VmReleased> release_of(const GuardedVms& vms, const wire::VmStatus
 /// The failed move that this report implies; nullopt if the ledger already shows it.
 std::optional<VmMoveFailed> failed_move_of(const GuardedVms& vms, const wire::MoveEnd& end,
                                            const ThisBoot& here);
-/// A guard of version 0.3 never receives a move that must not restart its VM, and reports no end of
-/// it. The daemon reports these ends in its place, once the VM runs undisturbed.
-std::vector<wire::MoveEnd> move_ends_for_guard_0_3(const GuardedVms& vms,
-                                                   const wire::GuardStatus& guard_status);
 /// The entry for a failed start or an unexpected stop; nullopt if it is already committed.
 std::optional<VmFailed> failure_of(const GuardedVms& vms, const wire::VmFailureReport& failure,
                                    const ThisBoot& here);

@@ -53,14 +53,6 @@ std::string best_address(const wire::MigrationPaths& paths) {
     return paths.empty() || paths.front().rank == PathRank::excluded ? "" : paths.front().address;
 }
 
-/// A guard of release 0.4 knows only this address. It aborts its migration when the address
-/// changes, and would not encrypt on a substitute. So the state of the paths has no say here.
-std::string address_by_settings(wire::MigrationPaths paths) {
-    std::ranges::sort(
-        paths, {}, [](const wire::MigrationPath& path) { return std::pair(path.rank, path.name); });
-    return best_address(paths);
-}
-
 }  // namespace
 
 wire::MigrationPaths migration_paths(const ClusterState& state, const NodeReport& report,
@@ -101,9 +93,8 @@ void add_migration_paths(const ClusterState& state, const NodeReport& report,
         peer.address = best_address(peer.paths);
     }
     for (wire::DesiredVm& vm : desired.vms) {
-        if (vm.goal != wire::VmGoal::leave) continue;
-        vm.move.paths = migration_paths(state, report, vm.to_node, facts_of);
-        vm.to = address_by_settings(vm.move.paths);
+        if (vm.goal == wire::VmGoal::leave)
+            vm.move.paths = migration_paths(state, report, vm.to_node, facts_of);
     }
 }
 

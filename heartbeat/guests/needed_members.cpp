@@ -115,7 +115,6 @@ std::vector<MemberId> possibly_needed_by(const ClusterState& state, const placem
 
 placement::Findings needed_members(const ClusterState& state, const placement::Hosts& hosts,
                                    const std::vector<wire::Quorum>& quorums) {
-    if (state.level < 4) return {};
     std::map<MemberId, std::string> reasons;
     for (const wire::Quorum& quorum : quorums) {
         if (!quorum.error.empty())

@@ -12,7 +12,7 @@
 namespace inquest::guests {
 
 /// Clears DesiredVm::health_timeout of each VM whose health check has no restart left. The guard
-/// then only reports. Below level 4 the check shares its budget with crashes and failed starts.
+/// then only reports.
 inline void mark_spent_restarts(const ClusterState& state, std::int64_t wall_seconds,
                                 wire::DesiredState& desired) {
     for (wire::DesiredVm& one : desired.vms) {
@@ -20,9 +20,8 @@ inline void mark_spent_restarts(const ClusterState& state, std::int64_t wall_sec
         if (vm == nullptr) continue;
         const std::int64_t window = vm->settings.restarts.window / std::chrono::seconds(1);
         const auto used = std::ranges::count_if(vm->failures, [&](const VmFailure& failure) {
-            const bool counts =
-                state.level < 4 ? failure.uses_restart : failure.what == VmFailure::What::unhealthy;
-            return counts && wall_seconds - failure.wall_seconds <= window;
+            return failure.what == VmFailure::What::unhealthy &&
+                   wall_seconds - failure.wall_seconds <= window;
         });
         if (std::cmp_greater_equal(used, vm->settings.restarts.most)) one.health_timeout = {};
     }

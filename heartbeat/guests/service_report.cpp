@@ -80,10 +80,10 @@ void add_storage_facts(const ServiceFacts& facts, FactList& list) {
     for (const VmUuid& vm : facts.status.readable) list.add(Fact::storage_readable, vm);
 }
 
-void add_unreadable_disks(const ClusterState& state, const ServiceFacts& facts, FactList& list) {
+void add_unreadable_disks(const ServiceFacts& facts, FactList& list) {
     for (const wire::DiskFault& fault : facts.status.unreadable) {
         list.add_fault(Fact::storage_doubtful, fault.vm, fault.storage, fault.why);
-        if (state.level >= 4 && fault.state != wire::DiskFault::State::doubtful)
+        if (fault.state != wire::DiskFault::State::doubtful)
             list.add_fault(Fact::storage_unreadable, fault.vm, fault.storage, fault.why);
     }
 }
@@ -108,7 +108,6 @@ void add_uplink_facts(const ClusterState& state, MemberId self, const ServiceFac
         if (uplink.state == Uplink::State::good && asked.contains(link.vm))
             list.add(Fact::has_uplink, link.vm, link_label(link));
     }
-    if (state.level < 4) return;
     const std::set<VmUuid> unreachable = unreachable_vms(*facts.preflight, facts.uplinks);
     for (const wire::VmStatus& vm : facts.status.vms) {
         if (vm.state == wire::VmState::running && unreachable.contains(vm.uuid))
@@ -152,7 +151,6 @@ void add_starts(const ServiceFacts& facts, placement::HypervisorStatus& report) 
     const std::vector<wire::VmService>& services = facts.status.services;
     for (const wire::VmStatus& vm : facts.status.vms) {
         if (vm.epoch == 0 || vm.state == State::running) continue;
-        // A guard of version 0.3 reports no services, and holds no start back.
         const auto service = std::ranges::find(services, vm.uuid, &wire::VmService::uuid);
         const bool is_young =
             service != services.end() && facts.now - service->owned_since < priority_wait_max;
@@ -171,7 +169,7 @@ void add_service_report(const ClusterState& state, MemberId self, const ServiceF
     add_starts(facts, report);
     FactList list;
     add_storage_facts(facts, list);
-    add_unreadable_disks(state, facts, list);
+    add_unreadable_disks(facts, list);
     add_uplink_facts(state, self, facts, list);
     add_order_facts(state, facts, list);
     // A report that is cut short must lose the evidence for a fence before the objections to it.

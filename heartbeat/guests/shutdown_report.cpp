@@ -132,7 +132,7 @@ void add_requested_stops(const ClusterState& state, const placement::Hosts& host
 placement::Findings shutdown_findings(const ClusterState& state, MemberId self,
                                       const placement::Hosts& hosts,
                                       const wire::GuardStatus& status) {
-    if (!status.shuts_down || state.level < 4 || state.member(self) == nullptr) return {};
+    if (!status.shuts_down || state.member(self) == nullptr) return {};
     placement::Findings findings{
         {placement::Finding::Kind::shuts_down, "",
          status.powers_off && awaits_count(status) ? placement::shutdown_awaits_count : 0U}};
@@ -193,7 +193,7 @@ void mark_ended_guests(const ClusterState& state, const VmView& view, Instant no
 std::optional<placement::HypervisorStatus> witness_report(const ClusterState& state, MemberId self,
                                                           const placement::Hosts& hosts,
                                                           Duration elapsed) {
-    if (state.level < 4 || state.armed == Armed::no || state.vms.list.empty()) return std::nullopt;
+    if (state.armed == Armed::no || state.vms.list.empty()) return std::nullopt;
     // Within that second it learns of a host that shuts down at the same moment.
     Duration stay = placement::is_undecided(state, hosts, self) ? wire::undecided_time_max
                                                                 : std::chrono::seconds(1);

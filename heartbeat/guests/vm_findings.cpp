@@ -43,8 +43,7 @@ VmFinding of_drift(const ClusterState& state, const GuardedVm& vm) {
             is_left};
 }
 
-VmFinding of_remark(const ClusterState& state, const GuardedVm& vm, const std::string& node,
-                    const wire::VmRemark& remark) {
+VmFinding of_remark(const GuardedVm& vm, const std::string& node, const wire::VmRemark& remark) {
     const std::string& about = remark.about;
     switch (remark.what) {
         case Remark::second_writer:
@@ -68,9 +67,7 @@ VmFinding of_remark(const ClusterState& state, const GuardedVm& vm, const std::s
             return {"not-agreed", node,
                     fmt::format("it has changed on {}{}, and the cluster has not agreed on that",
                                 node, about.empty() ? "" : " (" + about + ")"),
-                    fmt::format(
-                        "run `inquest vm guard {}` on {}{}", shell_word(vm.name), node,
-                        state.level < 1 ? "; that is needed until all nodes are upgraded" : "")};
+                    fmt::format("run `inquest vm guard {}` on {}", shell_word(vm.name), node)};
         case Remark::live_only:
             return {"live-only", node,
                     fmt::format("it runs with {}, which its next start lacks", about),
@@ -142,20 +139,15 @@ VmFinding of_wrong_node(const ClusterState& state, const GuardedVm& vm) {
 /// Without agreed disks no node detects a wrong file under the same name, and storage fencing
 /// cannot free the VM. A VM that was guarded at level 0 gets them when it runs.
 std::optional<VmFinding> of_unknown_disks(const ClusterState& state, const GuardedVm& vm) {
-    if (state.level < 1 || !vm.settings.disks.empty()) return std::nullopt;
+    if (!vm.settings.disks.empty()) return std::nullopt;
     const std::string_view definition = vm.settings.definition.text();
     const std::vector<domain::Disk> disks = domain::back_end_of(definition).disks_of(definition);
-    const auto written = static_cast<std::size_t>(std::count_if(
-        disks.begin(), disks.end(), [](const domain::Disk& disk) { return disk.is_written(); }));
-    if (written == 0) return std::nullopt;
-    const bool awaits_level = written > limits_at(state.level).disks_of_vm && state.level < 3;
+    if (std::ranges::none_of(disks, &domain::Disk::is_written)) return std::nullopt;
     return VmFinding{
         "disks-unknown", vm.owner ? name_of(state, vm.owner->member) : "",
         "its disks are not identified, so a node could start it from other files of the same names",
-        awaits_level ? fmt::format("upgrade all nodes to {}, which knows more than {} disks",
-                                   inquest::first_version_of(3), inline_disks_max)
-                     : fmt::format("run `inquest vm guard {}` on a node that reaches all of them",
-                                   shell_word(vm.name)),
+        fmt::format("run `inquest vm guard {}` on a node that reaches all of them",
+                    shell_word(vm.name)),
         false};
 }
 
@@ -168,7 +160,7 @@ std::vector<VmFinding> quick_findings(const ClusterState& state, const VmView& v
         // The file belongs with the owner, not with a fenced node's copy that is about to end.
         if (remark.what == Remark::misplaced && (!owned || vm.owner->member != member)) continue;
         if (remark.what != Remark::edited || !owned)
-            findings.push_back(of_remark(state, vm, name_of(state, member), remark));
+            findings.push_back(of_remark(vm, name_of(state, member), remark));
     }
     const wire::VmStatus* seen = owned ? view.vm(vm.owner->member, vm.uuid, now) : nullptr;
     if (seen != nullptr && seen->is_storage_full &&

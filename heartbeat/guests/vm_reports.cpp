@@ -114,7 +114,7 @@ void VmReports::evacuate(const ClusterState& state, const placement::Hosts& host
 }
 
 void VmReports::submit_progress(const ClusterState& state, Instant now) {
-    if (state.level < 4 || !guard_status_) return;
+    if (!guard_status_) return;
     submit_startups(state);
     std::erase_if(progressing_, [&](const auto& one) { return !is_waiting(one.second); });
     for (const VmProgressed& report : progress_reports(state.vms, *guard_status_, here_, now)) {
@@ -181,12 +181,12 @@ void VmReports::submit_releases(const ClusterState& state) {
         if (state.vms.vm(seen.uuid)->drift.what == VmDrift::What::unwatched ||
             (marking != marking_.end() && is_waiting(marking->second)))
             continue;
-        if (state.level >= 1) release->how = wire::sanitize(seen.why, last_stop_bytes_max);
+        release->how = wire::sanitize(seen.why, last_stop_bytes_max);
         const auto end = std::ranges::find(guard_status_->moves, seen.uuid, &wire::MoveEnd::uuid);
         const AgreedMember* destination = end == guard_status_->moves.end()
                                               ? nullptr
                                               : state.member(std::string_view(end->migrated_to));
-        if (destination != nullptr && state.level >= 3) {
+        if (destination != nullptr) {
             release->migrated_to = destination->id;
             release->is_paused = end->is_paused;
         }
@@ -195,7 +195,6 @@ void VmReports::submit_releases(const ClusterState& state) {
 }
 
 void VmReports::submit_failed_moves(const ClusterState& state) {
-    if (state.level < 3) return;
     std::erase_if(ending_moves_, [&](const auto& one) { return !is_waiting(one.second); });
     for (const wire::MoveEnd& end : guard_status_->moves) {
         if (ending_moves_.size() >= pending_requests_max) return;
@@ -252,16 +251,11 @@ void VmReports::settle_failure() {
 void VmReports::submit_failure(const ClusterState& state) {
     if (failing_ && is_waiting(failing_->request)) return;
     if (failing_) settle_failure();
-    for (wire::VmFailureReport failure : guard_status_->failures) {
+    for (const wire::VmFailureReport& failure : guard_status_->failures) {
         if (failure.number <= failures_acked_) continue;
-        const bool has_kind = state.level >= 3 || wire::fit_to_level_2(failure);
-        auto pending = has_kind ? failure_of(state.vms, failure, here_) : std::nullopt;
-        if (pending) {
+        if (auto pending = failure_of(state.vms, failure, here_)) {
             // A shutdown needs no further reason.
-            const bool has_reason = failure.what != VmFailure::What::shut_down;
-            if (state.level >= 1 && has_reason) pending->why = failure.why;
-            if (state.level < 1 && failure.what == VmFailure::What::shut_down)
-                pending->what = VmFailure::What::crashed;
+            if (failure.what != VmFailure::What::shut_down) pending->why = failure.why;
             failing_ = Failure{failure.number, requests_.ask(*pending), *pending};
             return;
         }
@@ -270,7 +264,7 @@ void VmReports::submit_failure(const ClusterState& state) {
     }
 }
 
-wire::HypervisorReport VmReports::status(Level level) const {
+wire::HypervisorReport VmReports::status() const {
     wire::HypervisorReport status{.incarnation = here_.incarnation};
     if (!guard_status_) {
         status.error = wire::guard_absent;
@@ -285,10 +279,6 @@ wire::HypervisorReport VmReports::status(Level level) const {
     status.memory_free_mib = guard_status_->memory.available_mib;
     status.vcpus = guard_status_->vcpus;
     status.vms = guard_status_->vms;
-    // Version 0.3 cannot read `unknown`, but shows an omitted VM as unknown.
-    std::erase_if(status.vms, [&](const wire::VmStatus& vm) {
-        return level < 3 && vm.state == wire::VmState::unknown;
-    });
     return status;
 }
 

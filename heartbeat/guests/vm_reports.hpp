@@ -43,7 +43,7 @@ class VmReports {
     void evacuate(const ClusterState& state, const placement::Hosts& hosts, Instant now);
 
     /// The report for the other members.
-    wire::HypervisorReport status(Level level) const;
+    wire::HypervisorReport status() const;
     /// True if the guard knows its VMs, and has none that this boot does not own. A guard with an
     /// older DesiredState still lists a lost VM, whether it runs or not.
     bool has_only_own_vms(const ClusterState& state) const;

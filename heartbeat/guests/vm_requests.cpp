@@ -13,7 +13,6 @@
 #include "heartbeat/guests/agreed_claims.hpp"
 #include "heartbeat/placement/start_order.hpp"
 #include "heartbeat/vm_options/patch.hpp"
-#include "heartbeat/vm_options/whole_request.hpp"
 #include "heartbeat/wire/bytes/binary_text.hpp"
 #include "vmguard/domain/back_end.hpp"
 
@@ -55,24 +54,16 @@ std::optional<wire::ErrorMessage> shared_disk(const ClusterState& state, const V
     return refused(to_text(*taken), domain::collision_remedy).value();
 }
 
-/// `feature` is the subject of the sentence.
-tl::unexpected<wire::ErrorMessage> needs_upgrade(std::string_view feature) {
-    return refused(
-        fmt::format("{} needs release {} on all nodes", feature, inquest::first_version_of(3)),
-        "finish the upgrade first: `inquest status` shows the versions");
-}
-
 /// The settings that the user chooses. `known`: the VM, if it is guarded already.
 tl::expected<VmSettings, wire::ErrorMessage> options_of(const wire::VmGuardChange& change,
                                                         const ClusterState& state,
                                                         const GuardedVm* known) {
-    const vm_options::Texts patch = vm_options::patch_in(change);
-    auto settings = vm_options::patched(state, known, patch);
+    auto settings = vm_options::patched(state, known, change.patch);
     if (!settings) return refused(flag_sentence(settings.error()), settings.error().remedy);
     // The disks belong to the definition, so an entry that keeps it does not carry them.
     settings->disks.clear();
     settings->evidence.clear();
-    if (known == nullptr || !patch.contains("after")) return std::move(*settings);
+    if (known == nullptr || !change.patch.contains("after")) return std::move(*settings);
     std::vector<std::string> cycle;
     for (const GuardedVm* vm :
          placement::order_cycle(state, *known, service_options(*settings).after))
@@ -80,13 +71,6 @@ tl::expected<VmSettings, wire::ErrorMessage> options_of(const wire::VmGuardChang
     if (cycle.empty()) return std::move(*settings);
     return refused("--after makes a cycle (" + join(cycle, " after ") + ")",
                    "remove one of these with `--after none`");
-}
-
-/// An older command sends no patch, and would not ask again after the refusal of a stale entry.
-std::optional<std::uint64_t> basis_of(const wire::VmGuardChange& change, const ClusterState& state,
-                                      const GuardedVm* known) {
-    if (!change.patch || state.level < vm_options::patch_level) return std::nullopt;
-    return settings_digest(known);
 }
 
 /// True if the owner has reported a definition that may be newer than the one the command found.
@@ -137,14 +121,13 @@ ProposedEntry next_entry(std::variant<DefinitionPart, VmGuarded> next) {
 VmAnswer change_options(const wire::VmGuardChange& change, const ClusterState& state) {
     const GuardedVm* vm = state.vms.vm(std::string_view(change.vm));
     if (vm == nullptr) return no_vm(change.vm);
-    if (state.level < 3) return needs_upgrade("a change of options without the VM's definition");
     auto settings = options_of(change, state, vm);
     if (!settings) return tl::unexpected(settings.error());
     return next_entry(next_to_guard(state.vms, {.uuid = vm->uuid,
                                                 .name = vm->name,
                                                 .settings = std::move(*settings),
                                                 .keeps_definition = true,
-                                                .based_on = basis_of(change, state, vm)}));
+                                                .based_on = settings_digest(vm)}));
 }
 
 /// The node where the VM runs or has its newest disks; else this one, unless it is a witness.
@@ -171,13 +154,13 @@ MemberId default_keep_node(const ClusterState& state, const GuardedVm& vm, Membe
     return any;
 }
 
-/// Returns `no_member_id` below level 3, and on Proxmox VE, whose nodes share one definition.
+/// Returns `no_member_id` on Proxmox VE, whose nodes share one definition.
 tl::expected<MemberId, wire::ErrorMessage> keep_node_of(const wire::VmUnguardChange& change,
                                                         const ClusterState& state,
                                                         const GuardedVm& vm, MemberId self) {
     const bool has_copies = domain::back_end_of(vm.settings.definition.text()).defines_on_each_node;
     if (change.keep_node.empty())
-        return has_copies && state.level >= 3 ? default_keep_node(state, vm, self) : no_member_id;
+        return has_copies ? default_keep_node(state, vm, self) : no_member_id;
     if (!has_copies)
         return refused("--keep-on applies only to libvirt, where each node has its own definition",
                        "leave the option out");
@@ -195,19 +178,10 @@ tl::expected<MemberId, wire::ErrorMessage> keep_node_of(const wire::VmUnguardCha
 
 }  // namespace
 
-std::optional<wire::ErrorMessage> name_refusal(const std::string& name, Level level) {
-    const std::size_t most = limits_at(level).vm_name_bytes;
-    if (level >= 3 || (name.size() <= most && name.find(' ') == std::string::npos))
-        return std::nullopt;
-    return needs_upgrade(fmt::format("a name with a space or with more than {} bytes", most))
-        .value();
-}
-
 VmAnswer entry_for(const wire::VmGuardChange& change, const ClusterState& state,
                    const ThisBoot& here, const wire::VmLookupResult* found,
                    const VmDefinition& digested) {
     if (change.keeps_definition) return change_options(change, state);
-    if (auto refusal = name_refusal(change.vm, state.level)) return tl::unexpected(*refusal);
     if (found == nullptr || !found->problems.empty() || found->uuid == VmUuid{})
         return refused(
             "this node's guard has not shown " + change.vm + " as one that can be guarded",
@@ -234,22 +208,16 @@ VmAnswer entry_for(const wire::VmGuardChange& change, const ClusterState& state,
                         writer->name, change.vm),
             fmt::format("switch it off, and run `inquest confirm-off {}{}`", writer->name,
                         writer->is_removed ? " --removed" : ""));
-    const ClusterLimits limits = limits_at(state.level);
-    if (state.level < 3 && found->definition.size() > limits.definition_bytes_of_vm)
-        return needs_upgrade(
-            fmt::format("a definition of more than {} bytes", limits.definition_bytes_of_vm));
     auto settings = options_of(change, state, known);
     if (!settings) return tl::unexpected(settings.error());
     settings->memory_mib = found->memory_mib;
     settings->vcpus = found->vcpus;
     settings->definition =
         digested.text() == found->definition ? digested : VmDefinition(found->definition);
-    // Until level 3 a VM with more disks is guarded without them, and has a finding.
-    if (state.level >= 1 && found->disks.size() <= limits.disks_of_vm)
-        settings->disks = found->disks;
+    settings->disks = found->disks;
     if (state.level >= 5) settings->evidence = found->evidence;
     VmGuarded request{.uuid = found->uuid, .name = change.vm, .settings = std::move(*settings)};
-    request.based_on = basis_of(change, state, known);
+    request.based_on = settings_digest(known);
     if (found->running) request.running = VmGuarded::Running{here.self, here.incarnation};
     auto next = next_to_guard(state.vms, request);
     const auto* part = std::get_if<DefinitionPart>(&next);
@@ -293,7 +261,6 @@ VmAnswer entry_for(const wire::VmTargetChange& change, const ClusterState& state
     VmTargetSet request{.uuid = vm->uuid, .target_role = change.target_role};
     request.discard_drift =
         change.discard_drift && (state.level >= 5 || vm->drift.what != VmDrift::What::none);
-    if (change.is_live_only && state.level < 3) return needs_upgrade("--live");
     const auto destination = change.node.empty() ? no_member_id : member_of(state, change.node);
     const auto from = change.from.empty() ? no_member_id : member_of(state, change.from);
     if (!destination || !from)

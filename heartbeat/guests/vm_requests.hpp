@@ -10,9 +10,6 @@
 
 #include <tl/expected.hpp>
 
-#include <optional>
-#include <string>
-
 namespace inquest::guests {
 
 struct ProposedEntry {
@@ -20,9 +17,6 @@ struct ProposedEntry {
     bool more = false;  ///< the change takes several entries: ask for it again
 };
 using VmAnswer = tl::expected<ProposedEntry, wire::ErrorMessage>;
-
-/// Why members of that level cannot guard a VM of this name; nothing: they can.
-std::optional<wire::ErrorMessage> name_refusal(const std::string& name, Level level);
 
 /// `found`: the VM as this node's hypervisor has it; nullptr where that is not known.
 /// If `digested` has the text of `found`, that text is not digested again for each of its parts.

@@ -13,8 +13,7 @@
 
 namespace inquest::health {
 
-/// The time of `status` is the present. The others may be some seconds older. A daemon before
-/// release 0.5 has no `findings`, so its client passes an empty one.
+/// The time of `status` is the present. The others may be some seconds older.
 struct Replies {
     const api::Status& status;
     const api::Vms& vms;

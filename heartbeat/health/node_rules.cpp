@@ -221,7 +221,6 @@ Finding key_in_token(const api::Status& status) {
         finding.remedy += " `inquest remove " + peer.name + "` withdraws that node's invitation.";
         break;
     }
-    if (status.level < 4) finding.cause = "the key changes by itself after the upgrade";
     return finding;
 }
 

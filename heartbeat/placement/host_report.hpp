@@ -38,13 +38,13 @@ struct Finding {
         // For the VMs that start after this one.
         is_running,  ///< for at least `number` seconds
         is_healthy,
-        unreachable,  ///< the VM runs here, and none of its cards leads out; from level 4 on
-        /// As storage_failed or storage_hung, of a VM that has not begun here; from level 4 on.
+        unreachable,  ///< the VM runs here, and none of its cards leads out
+        /// As storage_failed or storage_hung, of a VM that has not begun here.
         storage_unreadable,
         /// Corosync or Ceph cannot spare the member `number`. With the number 0 this host cannot
-        /// tell. From level 4 on.
+        /// tell.
         needs_member,
-        // What a host says while its machine shuts down (going_down.hpp); from level 4 on.
+        // What a host says while its machine shuts down (going_down.hpp).
         shuts_down,      ///< `number` is 1 while it does not know yet whether Ceph can spare it
         ends_quorum,     ///< the voters that stay are no quorum
         ends_storage,    ///< the VMs lose their disks with it; the text names the part of Ceph
@@ -60,7 +60,7 @@ struct Finding {
     friend auto operator<=>(const Finding&, const Finding&) = default;
 };
 inline constexpr std::size_t finding_kinds = 23;
-/// The `number` of a `missing` thing that a live migration does not need. Release 0.4 ignores it.
+/// The `number` of a `missing` thing that a live migration does not need.
 inline constexpr std::uint32_t only_for_start = 1;
 /// With these limits a finding fits one datagram. More VMs take several findings.
 inline constexpr std::size_t finding_text_bytes_max = 200;
@@ -75,8 +75,7 @@ struct HypervisorStatus {
     HostMemory memory{};
     std::uint16_t vcpus = 0;        ///< processors of this machine
     std::vector<VmUuid> running{};  ///< guarded VMs that may run here: starting, paused, ending too
-    bool reports_preflight =
-        false;  ///< false: a guard of version 0.3, which reports no `preflight_done`
+    bool reports_preflight = false;  ///< false: no guard is connected
     Findings findings{};
     bool evacuates = false;  ///< the machine shuts down, and can move its VMs away
     /// A start holds lower priorities back until its VM runs, is vetoed or fails, and only for a

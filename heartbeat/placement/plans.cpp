@@ -218,12 +218,9 @@ VmPlan plan_vms(const ClusterState& state, const Hosts& hosts, std::int64_t wall
         else if (is_start && awaits_last_node(state, hosts, *scheduler, *vm, choice.member))
             plan.waiting.back().blocker = VmBlocker::awaits_last_node;
         else if (!plan.next)
-            plan.next = VmAssigned{vm->uuid,
-                                   choice.member,
-                                   state.member(choice.member)->incarnation,
-                                   vm->epoch + 1,
-                                   state.level >= 3 && holder == choice.member,
-                                   is_early};
+            plan.next = VmAssigned{
+                vm->uuid,      choice.member,           state.member(choice.member)->incarnation,
+                vm->epoch + 1, holder == choice.member, is_early};
         if (is_start && !placed_priority) placed_priority = priority;
         // A VM that is to return must not take the room of those that return to the chosen node.
         if (plan.waiting.back().blocker != VmBlocker::awaits_last_node)
@@ -264,9 +261,7 @@ std::vector<VmTargetSet> plan_evacuation(const ClusterState& state, const Hosts&
     for (const Move& move :
          moves_of(Scheduler(state, hosts), vms_of(state, leaving), MayStay::no, Transfer::live)) {
         if (move.to == no_member_id || !shall_run_at(*state.vms.vm(move.vm), leaving)) continue;
-        all.push_back({.uuid = move.vm,
-                       .destination = move.to,
-                       .from = state.level >= 3 ? leaving : no_member_id});
+        all.push_back({.uuid = move.vm, .destination = move.to, .from = leaving});
     }
     return all;
 }

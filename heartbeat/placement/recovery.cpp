@@ -188,22 +188,17 @@ class HostRecovery {
 
     /// True if the planner can order another live migration before it allows a restart. A move
     /// that allows a restart tries to migrate first, so the planner keeps one untried node and the
-    /// last of three tries for it. Below cluster level 4 each uplink move of the hour is a try.
+    /// last of three tries for it.
     bool has_spare_try(const GuardedVm& vm, const std::vector<MemberId>& candidates) const {
         const auto untried = std::ranges::count_if(candidates, [&](MemberId other) {
             return recent_failure_rank(vm, other, wall_) == 0 &&
                    scheduler_.fits(vm, other, Purpose::automatic, Transfer::live) &&
                    scheduler_.restart_reason(vm, other).empty();
         });
-        const auto used = std::ranges::count_if(vm.automatic_moves, [&](const AutomaticMove& move) {
-            return move.cause == MoveCause::network &&
-                   are_within(move.wall_seconds, wall_, move_budget_window);
-        });
         // An owner that has inherited the VM is on that list too, although it has tried no move.
         const auto failed =
             std::ssize(vm.failed_targets) - std::ranges::count(vm.failed_targets, host_.member);
-        const auto tries = state_.level >= 4 ? failed : used;
-        return untried > 1 && std::cmp_less(tries + 1, automatic_moves_max);
+        return untried > 1 && std::cmp_less(failed + 1, automatic_moves_max);
     }
 
     /// Empty if one of the candidates may take the VM live, even if only in its turn.

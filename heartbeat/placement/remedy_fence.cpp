@@ -42,8 +42,7 @@ std::string why_platform_needs(const ClusterState& state, const Scheduler& sched
 /// A condemnation that no fence can follow would only cost the guests their lease.
 std::string why_no_fence_follows(const ClusterState& state, const AgreedMember& member,
                                  std::int64_t wall_seconds) {
-    const bool has_watchdog = state.level >= 4 && can_self_fence(member);
-    if (!has_watchdog && check_fence_devices(member) != EntryRefusal::none)
+    if (!can_self_fence(member) && check_fence_devices(member) != EntryRefusal::none)
         return member.name + " has no fence device";
     if (check_lost_storage(state, lost_storage_condemnation(state, member, wall_seconds)) ==
         EntryRefusal::too_soon)

@@ -96,7 +96,7 @@ bool blocks(const Obstacle& obstacle, Purpose purpose) {
 
 bool may_exceed_free_memory(const ClusterState& state, const GuardedVm& vm,
                             std::uint32_t page_kib) {
-    return state.level >= 4 && !is_owned(state, vm) && page_kib == 0;
+    return !is_owned(state, vm) && page_kib == 0;
 }
 
 const Obstacle* first_block(const Obstacles& obstacles, Purpose purpose) {
@@ -113,7 +113,7 @@ Scheduler::Scheduler(const ClusterState& state, const Hosts& hosts)
         if (!host.is_heard()) continue;
         HostLoad& load = loads_[host.member] = {host, host.resources.vcpus};
         // Starts that have stalled, as for their storage, must not keep other VMs from the node.
-        if (state.level >= 3 && !host.resources.starting_priority) load.host.resources.starting = 0;
+        if (!host.resources.starting_priority) load.host.resources.starting = 0;
         if (!host.findings) continue;
         for (const Finding& finding : *host.findings) {
             for (const VmUuid& vm : finding.vms) load.findings.emplace(vm, &finding);
@@ -241,8 +241,7 @@ MemberId Scheduler::holder_of_copy(const GuardedVm& vm) const {
 bool Scheduler::has_run_preflight(const GuardedVm& vm, MemberId member) const {
     const Host* there = host(member);
     if (there == nullptr || there->resources.as_of < vm.move.index) return false;
-    return !there->resources.reports_preflight ||
-           finding(member, vm, Finding::Kind::preflight_done) != nullptr;
+    return finding(member, vm, Finding::Kind::preflight_done) != nullptr;
 }
 
 std::string Scheduler::restart_reason(const GuardedVm& vm, MemberId to) const {
@@ -294,8 +293,8 @@ bool Scheduler::lacks_for_start(const GuardedVm& vm, MemberId member) const {
 Obstacles Scheduler::obstacles(const GuardedVm& vm, MemberId member, Transfer transfer) const {
     Obstacles all;
     const bool is_there = has_copy(vm, member);
-    const EntryRefusal refusal = check_owner(
-        *state_, vm, member, is_there && state_->level >= 3 ? HasCopy::yes : HasCopy::no);
+    const EntryRefusal refusal =
+        check_owner(*state_, vm, member, is_there ? HasCopy::yes : HasCopy::no);
     if (refusal != EntryRefusal::none) all.push_back({.kind = Kind::rules, .refusal = refusal});
     const auto found = loads_.find(member);
     if (found == loads_.end() || !found->second.host.resources.ready) {

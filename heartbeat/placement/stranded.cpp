@@ -10,8 +10,6 @@ namespace inquest::placement {
 
 /// No guest can migrate from here. So one that may still serve keeps the host on.
 bool is_stranded(const ClusterState& state, MemberId self, const HypervisorStatus& seen) {
-    // A member of release 0.4 would refuse the heartbeat.
-    if (state.level < 4) return false;
     bool is_one_lost = false;
     for (const GuardedVm* vm : vms_of(state, self)) {
         if (vm->target_role != TargetRole::running) continue;

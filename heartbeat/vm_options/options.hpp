@@ -58,9 +58,7 @@ struct Option {
     /// The command line reports a value that fails here as wrong usage.
     Check syntax = nullptr;
     std::size_t items_max = 1;
-    bool is_repeated = false;                      ///< its flag is given once for each item
-    Level level = 0;                               ///< from which a cluster may set it
-    std::map<std::string, Level> choice_levels{};  ///< of the choices that came later
+    bool is_repeated = false;  ///< its flag is given once for each item
     const Storage* storage = &stored_by_name;
     const char* label = nullptr;  ///< of its line in `vm show`, unless that has a sentence for it
     const char* value_name = "TEXT";

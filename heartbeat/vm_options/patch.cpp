@@ -3,8 +3,6 @@
 #include "heartbeat/vm_options/rules.hpp"
 #include "heartbeat/vm_options/storage.hpp"
 
-#include <fmt/format.h>
-
 namespace inquest::vm_options {
 namespace {
 
@@ -15,16 +13,6 @@ Accepted set_typed(const Option& option, const std::string& text, const ClusterS
         option.storage == &stored_dependencies && state.vms.vm(std::string_view(text)) != nullptr;
     const auto values = is_one_vm ? Values{text} : option.parse(text);
     if (!values) return tl::unexpected(values.error());
-    const auto later =
-        values->empty() ? option.choice_levels.end() : option.choice_levels.find(values->front());
-    const bool is_later = later != option.choice_levels.end();
-    const Level level = is_later ? later->second : option.level;
-    if (!values->empty() && state.level < level)
-        return tl::unexpected(
-            Objection{option.name,
-                      fmt::format("{}needs release {} on all nodes",
-                                  is_later ? later->first + " " : "", first_version_of(level)),
-                      "finish the upgrade first: `inquest status` shows the versions"});
     return option.storage->set(option, state, *values, settings);
 }
 
@@ -37,14 +25,6 @@ std::string rival_of(const Chosen& chosen, const ClusterState& state, const Guar
             return other.name;
     }
     return "";
-}
-
-/// Below level 4 the ledger applies a new restart limit to the failures that it has. The VM then
-/// keeps its old limit, and the command warns.
-bool would_give_up(const ClusterState& state, GuardedVm vm, RestartLimit limit) {
-    if (state.level >= 4 || vm.target_role != TargetRole::running || has_given_up(vm)) return false;
-    vm.settings.restarts = limit;
-    return has_given_up(vm);
 }
 
 }  // namespace
@@ -63,8 +43,6 @@ tl::expected<VmSettings, Objection> patched(const ClusterState& state, const Gua
         if (const Accepted set = set_typed(option, typed->second, state, settings); !set)
             return tl::unexpected(set.error());
     }
-    if (known != nullptr && would_give_up(state, *known, settings.restarts))
-        settings.restarts = known->settings.restarts;
     const Chosen chosen = chosen_in(state, settings);
     for (const Objection& objection :
          conflicts_in(chosen, rival_of(chosen, state, known), Spelling::flags)) {

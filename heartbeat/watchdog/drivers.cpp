@@ -53,11 +53,4 @@ Duration timeout_max(std::string_view identity, Duration reset_time) {
     return device_timeout(reset_within_max, reset_time) / rounds_of(identity);
 }
 
-Watchdog terms_for_vms(const Watchdog& open, const wire::WatchdogIsOpen& device,
-                       const Watchdog& committed, RunningVms guests) {
-    Watchdog counted_once = open;
-    counted_once.reset_within = reset_within(device.timeout, device.reset_time, device.behind);
-    return guests != RunningVms::none && committed == counted_once ? committed : open;
-}
-
 }  // namespace inquest::watchdog

@@ -28,10 +28,4 @@ Duration promised_reset(const wire::WatchdogIsOpen& open, std::string_view mux_d
 /// The longest timeout of this driver whose promise the ledger accepts.
 Duration timeout_max(std::string_view identity, Duration reset_time);
 
-/// The terms under which VMs run here: those of the `open` watchdog, with one exception. Release
-/// 0.4 counted most timeouts once. VMs that it left running keep its `committed` terms until the
-/// longer ones are committed, which a full disk can delay.
-Watchdog terms_for_vms(const Watchdog& open, const wire::WatchdogIsOpen& device,
-                       const Watchdog& committed, RunningVms guests);
-
 }  // namespace inquest::watchdog

@@ -38,16 +38,6 @@ DEFINITION = (
     "<source file='/shared/{0}.img'/></disk>{1}</devices></domain>"
 )
 DEVICES = "<controller type='pci' model='pcie-root-port'/>" * 50
-GUARD = {
-    "kind": "vm-guard",
-    "priority": 0,
-    "group": "",
-    "nodes": [],
-    "on_isolation": "auto",
-    "restarts": 3,
-    "window_ns": 3600 * 10**9,
-    "probes": [],
-}
 
 
 def guard_at(lab: Lab, node: str, pause: float) -> Guard:
@@ -63,7 +53,7 @@ def guard_many(lab: Lab, count: int) -> None:
     for name in names:
         wait_until(lambda: asking.ask("domain", vm=name).get("whole"), 30, f"{name} is read", 0.001)
         wait_until(lambda: not asking.ask("domain", vm=name).get("may_run_on"), 30, "all report")
-        while asking.agree({**GUARD, "vm": name}).get("more"):
+        while asking.agree({"kind": "vm-guard", "vm": name, "options": {}}).get("more"):
             continue
     for name in names:
         asking.agree({"kind": "vm-want", "vm": name, "running": True, "node": ""})

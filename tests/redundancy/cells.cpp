@@ -68,7 +68,7 @@ Scenario cell_scenario(const TablePart& part, const TableWay& way, Defect defect
     add(repaired + 3s, "never all condemned");
     Scenario scenario = read_bare_timeline(timeline, "cell").value();
     scenario.cluster.timing = Timing::founding();
-    RecoveryPolicy& policy = scenario.cluster.recovery.emplace(proposed_recovery(supported_level));
+    RecoveryPolicy& policy = scenario.cluster.recovery.emplace(proposed_recovery());
     if (options.is_without_mending) policy.mend_bonds = false;
     // Migration always prefers the network that has the fault.
     if (part.path == "ib") policy.migration_path = "ib";

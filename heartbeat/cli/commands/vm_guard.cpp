@@ -19,7 +19,6 @@
 #include "heartbeat/core/cluster/vm_entry.hpp"
 #include "heartbeat/vm_options/patch.hpp"
 #include "heartbeat/vm_options/values.hpp"
-#include "heartbeat/vm_options/whole_request.hpp"
 #include "heartbeat/wire/bus/released_sentences.hpp"
 #include "heartbeat/wire/local/vm_definitions.hpp"
 
@@ -153,19 +152,8 @@ Or<Descriptor> take_turn(const Command& command, const std::string& what, Waitin
 
 /// Proposes the parts of the VM's texts, and then the entry that guards it. Another node's command
 /// may displace these parts, use up equal ones, or change the VM first; this one then asks again.
-/// Only a cluster that takes no patch needs the options from `before`.
-Or<Agreed> agree_on_all(const Command& command, wire::VmGuardChange change,
-                        const vm_options::Chosen& before, const std::string& what,
-                        Waiting& waiting) {
-    const Or<Json> here = ledger(command);
-    if (!here) return tl::unexpected(here.error());
-    if (number_of(*here, "level").value_or(0) < vm_options::patch_level) {
-        const auto whole = vm_options::whole_request(change, before);
-        if (!whole)
-            return tl::unexpected(wire::ErrorReply{
-                {what, flag_sentence(whole.error()), whole.error().remedy}, wire::Exit::failed});
-        change = *whole;
-    }
+Or<Agreed> agree_on_all(const Command& command, const wire::VmGuardChange& change,
+                        const std::string& what, Waiting& waiting) {
     for (std::size_t sent = 0;; sent += definition_part_bytes_max) {
         waiting.begin_step();
         Or<Agreed> agreed = agree(command, change, what, waiting,
@@ -230,7 +218,7 @@ Or<Agreed> guard_new_vm(const Command& command, const vm_options::Chosen& option
         return tl::unexpected(
             wire::ErrorReply{{what, "it has just stopped on this node", "run the command again"},
                              wire::Exit::failed});
-    Or<Agreed> agreed = agree_on_all(command, change, {}, what, waiting);
+    Or<Agreed> agreed = agree_on_all(command, change, what, waiting);
     if (!agreed) return agreed;
     *turn = Descriptor();
     await_buttons_after_guard(command);
@@ -245,7 +233,7 @@ Or<Agreed> set_vm_options(const Command& command, const vm_options::Chosen& befo
                                      .keeps_definition = true,
                                      .patch = vm_options::patch_between(before, after)};
     Waiting waiting(command.vm.timeout);
-    return agree_on_all(command, change, before, "the options of " + change.vm + " are not changed",
+    return agree_on_all(command, change, "the options of " + change.vm + " are not changed",
                         waiting);
 }
 
@@ -302,11 +290,9 @@ wire::Exit run_vm_guard(const Command& command) {
                                      .keeps_definition = is_options_only,
                                      .patch = command.vm.patch,
                                      .seen_definition = known == nullptr ? "" : known->domain};
-    const vm_options::Chosen options =
-        known == nullptr ? vm_options::Chosen() : vm_file::declaration_of(*known).options;
     const Or<Agreed> agreed = agree_on_all(
-        command, change, options,
-        is_options_only ? "the options of " + name + " are not changed" : what, waiting);
+        command, change, is_options_only ? "the options of " + name + " are not changed" : what,
+        waiting);
     if (!agreed) return refused(agreed.error());
     *turn = Descriptor();
     if (known == nullptr) await_buttons_after_guard(command);

@@ -23,9 +23,6 @@
 
 namespace inquest {
 
-/// Below this cluster level no node sends probes, since release 0.4 counts them as bad datagrams.
-inline constexpr Level full_size_level = 4;
-
 enum class FullSize : std::uint8_t {
     unknown,  ///< no probes arrive, or too few have yet
     passes,

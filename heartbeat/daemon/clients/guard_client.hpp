@@ -76,7 +76,6 @@ class GuardClient {
     /// block its start in this epoch.
     void override_veto(const VmUuid& uuid, std::uint64_t epoch) { overridden_[uuid] = epoch; }
     bool has_guard() const { return socket_.has_guard(); }
-    std::uint8_t guard_protocol() const { return socket_.protocol(); }
     /// The time since the guard's last message, which is due each second; zero without a guard.
     Duration silent_for(Instant now) const {
         return has_guard() ? std::max(now - heard_at_, Duration::zero()) : Duration::zero();

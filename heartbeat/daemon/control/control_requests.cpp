@@ -59,10 +59,6 @@ std::string ControlRequests::find_domain(const std::string& name) {
     if (kind == wire::HostError::untested_hook || kind == wire::HostError::slow_hypervisor)
         return domain_reply(context_(), nullptr);
     if (kind != wire::HostError::none) return refused(error, "see `journalctl -u inquest-guardd`");
-    // A guard of release 0.3 drops the connection when it is asked for a longer name.
-    if (auto refusal =
-            guests::name_refusal(name, guard_.guard_protocol() < 2 ? 2 : supported_level))
-        return wire::to_text(wire::ErrorReply{std::move(*refusal), wire::Exit::failed});
     return domain_reply(context_(), guard_.find(name));
 }
 

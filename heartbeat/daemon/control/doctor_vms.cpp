@@ -128,7 +128,7 @@ void check_recovery_policy(const ClusterState& state, api::Checks& checks) {
     std::vector<std::string> reported;
     if (policy.on_storage_loss == OnStorageLoss::report) reported.emplace_back("lost storage");
     if (policy.on_network_loss == OnNetworkLoss::report) reported.emplace_back("lost uplinks");
-    if (state.level < 3 || reported.empty() || state.vms.list.empty()) return;
+    if (reported.empty() || state.vms.list.empty()) return;
     checks.push_back(api::Check{"recovery", api::Check::ok,
                                 fmt::format("by default, Inquest only reports {}; `inquest setup` "
                                             "proposes to act (docs/vms.md)",

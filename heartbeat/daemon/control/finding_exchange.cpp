@@ -108,7 +108,7 @@ std::function<api::Findings()> FindingExchange::findings_of(const ReplyContext& 
             const HealthReports::Received report = runner->health_reports().of(id);
             const bool is_overdue =
                 now - std::max(since, report.at) > rounds_until_silent * interval;
-            head.peers.push_back({.node = member->name, .silent = is_overdue && state.level >= 4});
+            head.peers.push_back({.node = member->name, .silent = is_overdue});
             // A report from before the member's absence is outdated.
             const bool is_current = report.at + 2 * interval >= since;
             texts.push_back(is_current ? report.text : nullptr);

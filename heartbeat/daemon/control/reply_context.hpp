@@ -55,7 +55,7 @@ struct ReplyContext {
     const guests::Uplinks& uplinks;
     bool kept = false;                           ///< inquest-keeper supervises this daemon
     const wire::Preflight* preflight = nullptr;  ///< of this node for guarded VMs; null: not known
-    const wire::GuardStatus* guard = nullptr;    ///< null: none, or one of 0.1, which tests no hook
+    const wire::GuardStatus* guard = nullptr;    ///< null: no trusted guard
 };
 
 }  // namespace inquest::daemon

@@ -123,15 +123,10 @@ std::optional<std::string> safe_at(std::optional<Duration> left, const ReplyCont
     return wall_phrase(std::chrono::ceil<std::chrono::seconds>(exact));
 }
 
-/// Empty: not known. The first release reports no version.
-std::string version_of(MemberId id, const PeerReport& report, const ReplyContext& k) {
+/// Empty: not known.
+std::string version_of(MemberId id, const ReplyContext& k) {
     const AgreementRunner* runner = k.membership.runner();
-    if (runner == nullptr) return "";
-    const std::string reported = runner->version_of(id, k.clocks.now);
-    const bool is_heard = report.verdict == Verdict::alive || report.verdict == Verdict::degraded;
-    const bool is_settled = is_heard && k.clocks.now - report.since > std::chrono::seconds(5);
-    return reported.empty() && is_settled && runner->agreement().state().level == 0 ? "0.1.0"
-                                                                                    : reported;
+    return runner == nullptr ? "" : runner->version_of(id, k.clocks.now);
 }
 
 bool is_invited_in_vain(MemberId id, const ReplyContext& k) {
@@ -150,7 +145,7 @@ api::Peer peer(const PeerReport& report, const ReplyContext& k) {
     return {
         .name = report.name,
         .role = member.role,
-        .version = version_of(member.id, report, k),
+        .version = version_of(member.id, k),
         .standing = member.joined ? api::Standing::joined : api::Standing::invited,
         .maintenance = in_maintenance(member.id, k),
         .terms = self_fencing_of(member.id, k),

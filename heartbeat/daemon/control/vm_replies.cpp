@@ -43,7 +43,7 @@ std::vector<std::string> names_of(const ClusterState& state, const std::vector<M
 
 enum class Listed : std::uint8_t { failures, actions };
 
-/// Releases before 0.4 list a shutdown from inside among the failures, so it stays there.
+/// Scripts expect a shutdown from inside among the failures.
 std::vector<api::VmRecord> history(const ClusterState& state, const GuardedVm& vm, Listed listed) {
     std::vector<api::VmRecord> all;
     for (const VmFailure& failure : vm.failures) {

@@ -146,8 +146,6 @@ class AgreementRunner final : private LedgerPort {
     /// The results that the other members have reported.
     const fencing::FenceView& fence_view() const { return fence_.view(); }
     const fencing::PowerHistory& power_history() const { return fence_.power_history(); }
-    /// True while no guarded VM may start here, because this node's storage may still be cut off.
-    bool awaits_storage() const { return fence_.storage().own_access().holds_starts(); }
     const fencing::Unfencing& storage_access() const { return fence_.storage().own_access(); }
     const guests::VmView& vm_view() const { return vms_.view(); }
     const HealthReports& health_reports() const { return health_reports_; }

@@ -117,13 +117,6 @@ std::string LedgerRequests::ask(const wire::Request& request, AgreementRunner& r
     AskedHere here{
         {identity_.self, identity_.incarnation, identity_.boot_tag},
         guarded == nullptr || guarded->keeps_definition ? nullptr : find_domain_(guarded->vm)};
-    // This node would own the running VM at once, which needs storage access first.
-    if (here.found != nullptr && here.found->running && runner.awaits_storage())
-        return wire::to_text(
-            wire::ErrorReply{{guarded->vm + " is not guarded",
-                              "it is running, and this node's storage may still be cut off",
-                              "see `inquest doctor` for the cause, or shut the VM down first"},
-                             wire::Exit::failed});
     if (const auto twin = second_copy_error(*request.change, runner))
         return wire::to_text(wire::ErrorReply{*twin, wire::Exit::failed});
     if (const auto doubt = here.found == nullptr

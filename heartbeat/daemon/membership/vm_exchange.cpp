@@ -25,11 +25,11 @@ VmExchange::VmExchange(LedgerPort& port)
                [this](RequestId request) { return port_.agreement().request_status(request); }}) {}
 
 void VmExchange::take(GuardReports guard, const fencing::Unfencing& access) {
-    std::optional<wire::GuardStatus>& status = guard.status;
+    const std::optional<wire::GuardStatus>& status = guard.status;
     guard_heard_at_ = read_clocks().now;
     const MemberId self = port_.identity().self;
-    placement::HypervisorStatus report = guests::hypervisor_status(
-        port_.state(), self, status, guard.preflight, guard.guard_protocol, guard.is_leased);
+    placement::HypervisorStatus report =
+        guests::hypervisor_status(port_.state(), self, status, guard.preflight, guard.is_leased);
     if (status) {
         const placement::Hosts hosts = port_.agreement().vm_hosts();
         guests::add_service_report(
@@ -38,8 +38,6 @@ void VmExchange::take(GuardReports guard, const fencing::Unfencing& access) {
         fencing::report_holds(access, port_.state(), report);
     }
     port_.step(report);
-    if (status && guard.guard_protocol < 2)
-        status->moves = guests::move_ends_for_guard_0_3(port_.state().vms, *status);
     reports_.take(status);
     reports_.submit_pending(port_.state());
     reports_.submit_progress(port_.state(), read_clocks().now);
@@ -49,8 +47,7 @@ void VmExchange::take(GuardReports guard, const fencing::Unfencing& access) {
 
 /// A lost report is not sent again: the guard's next status replaces it a second later.
 void VmExchange::publish(const wire::DiskReport& disks) {
-    const wire::HypervisorReport report =
-        filter_.filter(reports_.status(port_.state().level), read_clocks().now);
+    const wire::HypervisorReport report = filter_.filter(reports_.status(), read_clocks().now);
     vm_view_.take(port_.identity().self, report, read_clocks().now);
     vm_view_.take_disk_report(port_.identity().self, disks, read_clocks().now);
     std::vector<wire::Bytes> bodies = wire::encode(report);
@@ -81,8 +78,7 @@ void VmExchange::report_missing_guard() {
     reports_.watch_guard(port_.state());
     if (now - guard_heard_at_ < std::chrono::seconds(3)) return;
     if (!owns_any(port_.state(), port_.identity().self)) return;
-    const bool is_absent =
-        reports_.status(port_.state().level).error_kind == wire::HostError::no_guard;
+    const bool is_absent = reports_.status().error_kind == wire::HostError::no_guard;
     const wire::HypervisorReport report{
         .incarnation = port_.identity().incarnation,
         .error = is_absent ? wire::guard_absent : wire::guard_silent,

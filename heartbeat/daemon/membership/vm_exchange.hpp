@@ -25,7 +25,6 @@ namespace inquest::daemon {
 struct GuardReports {
     std::optional<wire::GuardStatus> status;  ///< nothing: there is no trusted guard
     const wire::Preflight* preflight = nullptr;
-    std::uint8_t guard_protocol = 0;
     bool is_leased = false;                    ///< VMs may run here
     const guests::Uplinks* uplinks = nullptr;  ///< never null beside a status
 };

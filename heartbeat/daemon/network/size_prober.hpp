@@ -22,7 +22,7 @@ class SizeProber {
     SizeProber(const config::HostConfig& config, Traffic& traffic, const Links& links)
         : config_(config), traffic_(traffic), links_(links) {}
 
-    /// The event loop calls it in each wake, from `full_size_level` on.
+    /// The event loop calls it in each wake.
     void tick(const Clocks& clocks, const Node& node);
 
  private:

@@ -89,7 +89,6 @@ void GuardLink::report_hypervisor(const std::optional<wire::GuardStatus>& status
     uplink_monitor_.update(client_.newest_preflight(), read_clocks().now);
     membership_.take({.status = status,
                       .preflight = client_.newest_preflight(),
-                      .guard_protocol = client_.guard_protocol(),
                       .is_leased = !is_shutting_down_ && lease_.vm_lease().left > Duration::zero(),
                       .uplinks = &uplink_monitor_.uplinks()});
 }

@@ -48,9 +48,6 @@ class GuardLink {
 
     GuardClient& client() { return client_; }
     const guests::Uplinks& uplinks() const { return uplink_monitor_.uplinks(); }
-    /// True for a trusted guard of version 0.3 or older, which enforces the lease even in a
-    /// disarmed cluster.
-    bool ignores_disarm() const { return client_.status() && client_.guard_protocol() < 2; }
     /// The daemon shuts down: from now on it reports this node as unable to take VMs.
     void begin_shutdown() { is_shutting_down_ = true; }
 

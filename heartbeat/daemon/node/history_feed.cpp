@@ -14,11 +14,6 @@ constexpr Duration bridged_pause_max = std::chrono::seconds(60);
 /// A node that has measured for so long as a follower has had a coordinator that measured too.
 constexpr Duration followed_min = std::chrono::seconds(5);
 
-/// A coordinator of 0.4 would leave gaps in the history.
-bool keeps_history(const AgreementRunner* runner) {
-    return runner != nullptr && runner->agreement().state().level >= 4;
-}
-
 std::uint64_t history_id(const VmUuid& uuid) {
     std::string bytes;
     for (const auto byte : uuid) bytes += static_cast<char>(byte);
@@ -41,7 +36,7 @@ void HistoryFeed::survey(const guests::DowntimeMeter& meter,
     }
     measured_at_ = clocks.now;
     const AgreementRunner* runner = membership_.runner();
-    if (!keeps_history(runner) || runner->agreement().coordinator() != self_ ||
+    if (runner == nullptr || runner->agreement().coordinator() != self_ ||
         !runner->agreement().is_caught_up())
         return;
     const ClusterState& state = runner->agreement().state();
@@ -70,7 +65,7 @@ void HistoryFeed::survey(const guests::DowntimeMeter& meter,
 
 void HistoryFeed::exchange(Instant now) {
     const AgreementRunner* runner = membership_.runner();
-    if (!keeps_history(runner)) return;
+    if (runner == nullptr) return;
     HistoryRound round;
     for (auto& [peer, text] : membership_.take_history())
         round.received.push_back({peer, std::move(text)});

@@ -27,7 +27,7 @@ void LeaseEnforcer::track_newly_guarded_vms() {
 }
 
 /// The file changes first, then the watchdog and the guard follow. The members learn of it last.
-bool LeaseEnforcer::update_arming(bool ignores_disarm) {
+bool LeaseEnforcer::update_arming() {
     const AgreementRunner* runner = membership_.runner();
     if (runner == nullptr || !runner->agreement().is_caught_up()) return false;
     LeaseFile& file = watchdog_.lease_file();
@@ -35,8 +35,7 @@ bool LeaseEnforcer::update_arming(bool ignores_disarm) {
     const Duration left = core_.node().lease().remaining(read_clocks().reading());
     const bool shall =
         agreement::shall_enforce_lease(runner->agreement().state(), runner->own_status(), left);
-    // A guard of release 0.3 stops its VMs even when the lease is not enforced.
-    if (shall == file.is_enforced() || (!shall && ignores_disarm)) return false;
+    if (shall == file.is_enforced()) return false;
     file.set_enforced(shall);
     publish_vms();
     return true;
@@ -117,7 +116,7 @@ void LeaseEnforcer::publish_enforcement() {
 wire::LeaseUpdate LeaseEnforcer::vm_lease() const {
     wire::LeaseUpdate lease = lease_without_ledger();
     const AgreedMember* self = membership_.own_member();
-    if (self == nullptr || membership_.runner()->awaits_storage() ||
+    if (self == nullptr ||
         !may_run_vms(*self, core_.identity().incarnation, watchdog_.terms_for_vms(*self)))
         lease.left = {};
     return lease;

@@ -37,7 +37,7 @@ class LeaseEnforcer {
     void track_newly_guarded_vms();
     /// Starts or stops enforcing the lease, as the ledger demands. If it returns true, the caller
     /// must update the guard at once.
-    [[nodiscard]] bool update_arming(bool ignores_disarm);
+    [[nodiscard]] bool update_arming();
     void save_lease_if_needed();
     void save_lease();
     /// Opens the watchdog once the cluster is armed and this node holds a lease.

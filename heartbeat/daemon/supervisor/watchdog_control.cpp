@@ -185,7 +185,7 @@ std::optional<Watchdog> WatchdogControl::terms_for_vms(const AgreedMember& self)
     // Level 5 ends this trust within a boot, and no guest must stop until that is committed.
     if (opened_.trusted_because == watchdog::former_default_reason)
         open.trusted = self.self_fencing->watchdog.trusted;
-    return watchdog::terms_for_vms(open, opened_, self.self_fencing->watchdog, guests_);
+    return open;
 }
 
 void WatchdogControl::start_feeder() {
@@ -237,7 +237,7 @@ tl::expected<void, std::string> WatchdogControl::take_guard_report(RunningVms gu
             guests_ = is_idle ? RunningVms::none : RunningVms::unknown;
             return tl::unexpected(problem->message);
         }
-        // A guard of release 0.1 does not know the file.
+        // The guard may start VMs from here on.
         files::remove_own_file(run_ / wire::guard_idle_file);
         guard_was_here_ = true;
     }

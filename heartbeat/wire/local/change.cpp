@@ -227,19 +227,8 @@ template <typename Pack>
 void change_fields(Pack& pack, typename Pack::template Of<VmGuardChange>& change) {
     pack.field("vm", change.vm, VmNameForm{});
     pack.optional("keeps_definition", change.keeps_definition, form::Flag<>{});
-    pack.optional("options", change.patch, option_texts());
-    if (change.patch) return pack.optional("seen_definition", change.seen_definition, name_form);
-    pack.field("priority", change.priority, form::Number{0, 65535});
-    pack.field("group", change.group, free_text(name_bytes_max));
-    pack.field("nodes", change.nodes, token_list(members_max, name_bytes_max));
-    pack.field("on_isolation", change.on_isolation, Keyword<>{});
-    pack.field("restarts", change.restarts.most, form::Number{0, vm_failures_max});
-    pack.field("window_ns", change.restarts.window, Nanoseconds{});
-    pack.field("probes", change.probes, token_list(probe_addresses_max, address_bytes_max));
-    pack.optional("shutdown_timeout_ns", change.shutdown_timeout, Nanoseconds{});
-    pack.optional("on_shutdown", change.on_shutdown, Keyword<>{});
-    pack.optional("migration_timeout_ns", change.migration_timeout, Nanoseconds{});
-    pack.optional("service", change.service, option_texts());
+    pack.field("options", change.patch, option_texts());
+    pack.optional("seen_definition", change.seen_definition, name_form);
 }
 
 template <typename Pack>

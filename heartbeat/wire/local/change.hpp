@@ -171,25 +171,13 @@ struct FenceRateLimitChange {
 };
 
 /// Starts guarding a VM of the asked node's hypervisor, or changes its settings. The definition
-/// comes from the guard of that node. Below level 4 the request has no `patch`, but a field for
-/// each option (vm_options/whole_request.hpp).
+/// comes from the guard of that node.
 struct VmGuardChange {
     std::string vm;
-    std::uint16_t priority = 0;
-    std::string group{};
-    std::vector<std::string> nodes{};  ///< that it may run on; empty: every one
-    OnIsolation on_isolation = OnIsolation::automatic;
-    RestartLimit restarts{};
-    std::vector<std::string> probes{};
-    Duration shutdown_timeout{};                  ///< zero: the default of the guard
-    std::optional<OnShutdown> on_shutdown{};      ///< nothing: as agreed
-    std::optional<Duration> migration_timeout{};  ///< nothing: as agreed; zero: the default
-    bool keeps_definition = false;                ///< as in VmGuarded; needs no guard on this node
-    /// The typed values of the other options of release 0.4, by their flags without `--`.
-    std::map<std::string, std::string> service{};
+    bool keeps_definition = false;  ///< as in VmGuarded; needs no guard on this node
     /// The typed values by the options' names. Every other option stays as it is.
-    std::optional<std::map<std::string, std::string>> patch{};
-    /// With a patch: the agreed definition's digest, from before the command asked the hypervisor.
+    std::map<std::string, std::string> patch{};
+    /// The agreed definition's digest, from before the command asked the hypervisor.
     std::string seen_definition{};
 
     friend bool operator==(const VmGuardChange&, const VmGuardChange&) = default;

@@ -451,7 +451,7 @@ void Circumstances::follow_lease(const World& world, std::size_t host) {
 void Circumstances::follow_power(const World& world, std::size_t host) {
     OfHost& known = hosts_[host];
     if (world.host(host).is_switched_on()) known.last_powered = world.now();
-    if (state_.level < 3 || state_.armed == Armed::no || !known.in_quorum) return;
+    if (state_.armed == Armed::no || !known.in_quorum) return;
     for (const auto& [key, answer] : known.reported_on) {
         const auto& [device, asker] = key;
         const std::optional<Moment>& asker_since = hosts_[asker].in_quorum;

@@ -20,7 +20,7 @@ void ClientHistory::asked(const ClusterEntry& entry) {
 }
 
 void ClientHistory::note_possible(Request& request) const {
-    request.entry.asked_after = state_.level >= 3 ? state_.index : 0;
+    request.entry.asked_after = state_.index;
     request.possible.insert(check(state_, request.entry));
 }
 

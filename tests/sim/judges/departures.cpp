@@ -41,7 +41,7 @@ void Departures::sampled(const World& world) {
         extend_to(leaving_[host], world.now());
         is_any_leaving = true;
     }
-    if (!is_any_leaving || truth_.state().level < 4) return;
+    if (!is_any_leaving) return;
     const bool are_leases_ending = ends_leases(world), is_ceph_ending = ends_ceph(world);
     for (const GuardedVm& vm : truth_.state().vms.list) {
         const bool uses_ceph = std::ranges::any_of(guests_.images(vm.uuid), is_on_ceph);

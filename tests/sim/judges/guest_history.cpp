@@ -238,8 +238,7 @@ void GuestHistory::forget_failures(Record& record) {
     record.known.restarts = 0;
 }
 
-/// A report of a failure counts only if a fault stands behind it. Below level 4 the manual lets a
-/// health check use the same restarts.
+/// A report of a failure counts only if a fault stands behind it.
 void GuestHistory::take_report(const World& world, const VmFailed& failed) {
     using What = VmFailure::What;
     Record& record = vms_.at(failed.uuid);
@@ -251,8 +250,7 @@ void GuestHistory::take_report(const World& world, const VmFailed& failed) {
         failed.what == What::crashed && (record.unreported_panics > 0 || has_migrated);
     const Moment fault = std::exchange(record.met_fault, {});
     if (is_crash || (fault != Moment{} && world.now() - fault < failure_reported)) ++known.restarts;
-    if (is_crash || failed.what == What::start_failed || truth_.state().level < 4)
-        record.crashes.push_back(world.now());
+    if (is_crash || failed.what == What::start_failed) record.crashes.push_back(world.now());
     if (!is_crash) return;
     if (record.unreported_panics > 0) --record.unreported_panics;
     const RestartLimit& limit = truth_.state().vms.vm(failed.uuid)->settings.restarts;

@@ -89,7 +89,7 @@ void HarmJudge::sampled(const World& world) {
 void HarmJudge::watch_arrivals(const World& world, std::size_t host) {
     const auto leader = world.coordinator();
     const bool seems_in_touch =
-        truth_.state().level < 3 || !leader || leader != coordinator_ || leader == host ||
+        !leader || leader != coordinator_ || leader == host ||
         world.now() - truth_.daemon_started(host) <= sample_interval ||
         (truth_.reports_to(world, host, *leader) && truth_.reports_to(world, *leader, host));
     Moment& in_touch = hosts_[host].seemed_in_touch;
@@ -141,9 +141,7 @@ void HarmJudge::watch_shutdown(const World& world, std::size_t host) {
 
 Duration HarmJudge::able_to_hand_over_for(const World& world, std::size_t host) const {
     const AgreedMember* member = truth_.state().member(world.host(host).self());
-    if (truth_.state().level < 4 || member == nullptr || member->keeps_vms ||
-        truth_.last_ready(host) != world.now())
-        return {};
+    if (member == nullptr || member->keeps_vms || truth_.last_ready(host) != world.now()) return {};
     return world.now() - std::max({truth_.in_quorum_since(host).value(), truth_.lease_lapsed(host),
                                    steady_.coordinator_since()});
 }
@@ -267,7 +265,7 @@ HarmReason HarmJudge::reason_for(const World& world, std::size_t host, const Har
     if (harm.had_migrated && guests_[{host, harm.vm}].is_sent_astray) return HarmReason::no_reason;
     // The source's boot has ended before it could confirm the copy, so the copy may be outdated.
     if (harm.had_migrated && guests_[{host, harm.vm}].lacks_confirmation && is_its_own &&
-        !is_confirmed(vm, harm) && state.level >= 3)
+        !is_confirmed(vm, harm))
         return HarmReason::misplaced;
     const bool is_taken = is_owned(state, vm) && !is_its_own && vm.epoch > harm.migration_epoch &&
                           !truth_.is_in_quorum(host);

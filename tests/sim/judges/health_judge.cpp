@@ -30,9 +30,6 @@ constexpr Duration dependency_noticed_within = 16s;
 
 void HealthJudge::happened(const World&, const Event& event) {
     has_clock_stepped_ = has_clock_stepped_ || event.verb == Verb::clock_step;
-    // Below level 4 crashes and health checks use the same restarts.
-    if (event.verb != Verb::guest_panic || truth_.state().level >= 4) return;
-    for (const std::size_t vm : event.vms) ++restarts_[vm_uuid(vm)].possible;
 }
 
 void HealthJudge::agreed(const World&, std::size_t, const agreement::Action& action) {
@@ -41,10 +38,6 @@ void HealthJudge::agreed(const World&, std::size_t, const agreement::Action& act
     entry_seen_ = applied->index;
     if (const auto* wanted = std::get_if<VmTargetSet>(&applied->entry.body))
         restarts_[wanted->uuid].for_health = 0;
-    const auto* failed = std::get_if<VmFailed>(&applied->entry.body);
-    if (failed != nullptr && failed->what == VmFailure::What::start_failed &&
-        truth_.state().level < 4)
-        ++restarts_[failed->uuid].possible;
 }
 
 void HealthJudge::harmed(const World&, std::size_t host, const Harm& harm) {

@@ -93,9 +93,7 @@ void OrderOracle::ordered(const World& world, const StorageWork& work) {
     if (work.order.action == Action::power_on)
         judge_reason(world, work.by, false, power_on_ordered_[target],
                      "powers " + work.order.node + " on");
-    // Below level 3 the ledger has no entry for it.
-    const Level level = world.host(work.by).scribe().agreement().state().level;
-    if (work.order.action == Action::on && level >= 3)
+    if (work.order.action == Action::on)
         judge_reason(world, work.by, false, unfencing_begun_[target], "unfences itself");
 }
 

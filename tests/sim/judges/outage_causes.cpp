@@ -256,7 +256,7 @@ bool OutageCauses::is_reserved(const GuardedVm& vm, std::size_t host) const {
 /// That holds only the VMs that may have a disk behind the device.
 bool OutageCauses::needs_unfencing(const GuardedVm& vm, std::size_t host) const {
     const Guard* guard = world_.host(host).guard();
-    const bool are_disks_known = state_.level >= 3 && vm.drift.what == VmDrift::What::none;
+    const bool are_disks_known = vm.drift.what == VmDrift::What::none;
     const bool has_device = std::ranges::any_of(state_.devices, [&](const FenceDevice& device) {
         const auto is_covered = [&](const std::string& image) {
             return !are_disks_known || std::ranges::count(device.covers, storage_of(image)) > 0;

@@ -87,7 +87,7 @@ bool OutageCauses::can_be_spared(std::size_t host) const {
 }
 
 bool OutageCauses::has_moved_thrice(const GuardedVm& vm, MoveCause cause) const {
-    if (cause == MoveCause::storage && state_.level >= 4) return false;
+    if (cause == MoveCause::storage) return false;
     return std::ranges::count_if(guests_.of(vm.uuid).moves_done, [&](const auto& move) {
                return move.second == cause && world_.now() - move.first < 66min;
            }) >= 3;

@@ -191,9 +191,9 @@ void OwnerOracle::take_proofs(const World& world, const ClusterState& before,
             member->machine == MachineId{} || member->machine == begun->machine;
         if (!has_former_machine(world, begun->member)) std::erase(lied_about_, begun->member);
         // A new machine lifts the cut because a person says that the old one is off: with
-        // `confirm-off`, or below level 3 with `confirm-machine`.
+        // `confirm-off`.
         const bool was_cut = member->condemnation && !member->condemnation->fenced_storages.empty();
-        if (was_cut && (before.level < 3 || !member->condemnation->user.empty()) &&
+        if (was_cut && !member->condemnation->user.empty() &&
             has_former_machine(world, begun->member))
             lied_about_.push_back(begun->member);
         // Also a boot that ended before it was agreed on.

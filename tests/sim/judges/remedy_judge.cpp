@@ -60,7 +60,7 @@ Duration RemedyJudge::loss_known_for(const World& world, const VmUuid& vm, std::
 
 void RemedyJudge::watch_copy(const World& world, const GuardedVm& vm, std::size_t target) {
     const Hypervisor::Domain* copy = hypervisor_at(world, target).active_domain(vm.uuid);
-    if (copy == nullptr || truth_.state().level < 3) return;
+    if (copy == nullptr) return;
     Copy& known = incoming_[{target, vm.uuid}];
     const auto owner = owner_of(world, truth_.state(), vm);
     if (owner && copy->has_partial_memory) known = {copy->seen.pid, *owner};
@@ -121,12 +121,11 @@ void RemedyJudge::judge_move(const World& world, const ClusterState& state,
                                   host_name(world, from), host_name(world, to)));
 }
 
-/// Below level 4 the manual treats a fence for lost storage as a person's, once it has begun.
 std::string RemedyJudge::against_attempt(const World& world, const ClusterState& state,
                                          const AgreedMember& member) {
     if (!member.condemnation) return "";
     const Condemnation& condemnation = *member.condemnation;
-    const bool is_for_storage = condemnation.cause == Cause::lost_storage && state.level >= 4;
+    const bool is_for_storage = condemnation.cause == Cause::lost_storage;
     if (!is_for_storage && !condemnation.requested_by.empty()) return "";
     if (state.armed == Armed::no) return "the cluster is disarmed";
     const std::size_t host = world.place(member.id).value();

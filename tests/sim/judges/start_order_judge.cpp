@@ -62,7 +62,7 @@ void StartOrderJudge::sampled(const World& world) {
             known.is_moving = vm.destination != no_member_id && vm.move.cause != MoveCause::storage;
         for (const VmUuid& other : guests_.of(vm.uuid).asked.after)
             follow(world, other, measure_of(vm.uuid, other));
-        if (state.level >= 4) judge_heir(world, vm);
+        judge_heir(world, vm);
     }
 }
 

@@ -20,7 +20,7 @@ constexpr Duration home_awaited = 18s;
 }  // namespace
 
 void WayBackJudge::sampled(const World& world) {
-    if (world.founded().level < 4 || departures_.calm_from() == end_of_time) return;
+    if (departures_.calm_from() == end_of_time) return;
     for (const GuardedVm& vm : truth_.state().vms.list) {
         const GuestHistory::OfVm& guest = guests_.of(vm.uuid);
         if (!guest.service.host) {

@@ -28,7 +28,7 @@ bool WayDownJudge::is_orderly(const World& world, Moment since) const {
         const Period leaving = departures_.leaving(host);
         if (leaving.end >= since) since = std::min(since, leaving.begin);
     }
-    return world.founded().level >= 4 && world.vms() > 0 && departures_.calm_from() <= since;
+    return world.vms() > 0 && departures_.calm_from() <= since;
 }
 
 void WayDownJudge::sampled(const World& world) {

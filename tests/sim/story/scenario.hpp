@@ -15,7 +15,7 @@
 namespace inquest::sim {
 
 /// The oldest level at which a world can begin.
-inline constexpr Level oldest_level = 2;
+inline constexpr Level oldest_level = 4;
 
 /// What a timeline says of guests, and a bare one of fence devices.
 struct Furniture {

@@ -146,8 +146,8 @@ Scenario draw(std::uint64_t seed, const Drawing& drawing) {
     const Duration length = drawing.length;
     draw_part(draw_guests, guests_salt, scenario, length);
     draw_part(draw_option_changes, options_salt, scenario, length);
-    if (scenario.level >= 3) draw_part(draw_proxmox, proxmox_salt, scenario, length);
-    if (scenario.level >= 4) draw_part(draw_machines, machines_salt, scenario, length);
+    draw_part(draw_proxmox, proxmox_salt, scenario, length);
+    draw_part(draw_machines, machines_salt, scenario, length);
     if (scenario.level >= 5) draw_part(draw_look_alikes, replicas_salt, scenario, length);
     if (scenario.level >= 5) draw_part(draw_unguarded, unguarded_salt, scenario, length);
     scenario.length = scenario.events.back().when;

@@ -116,8 +116,7 @@ void begin_with_upgrade(Scenario& scenario) {
         event.when += done;
         scenario.events.push_back(std::move(event));
     }
-    scenario.level =
-        static_cast<Level>(oldest_level + scenario.seed % (supported_level - oldest_level));
+    scenario.level = oldest_level;
 }
 
 }  // namespace inquest::sim

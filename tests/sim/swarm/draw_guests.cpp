@@ -142,7 +142,7 @@ class GuestDrawer {
 }  // namespace
 
 void draw_guests(Dice& dice, Scenario& scenario, Duration length) {
-    if (scenario.furniture.vms == 0 || scenario.level < 3 || !dice.chance(40)) return;
+    if (scenario.furniture.vms == 0 || !dice.chance(40)) return;
     // In a minute's world the longer time outlasts the failback to a fenced host.
     scenario.events.back().when += dice.chance(4) ? 12 * length : length * 3 / 2;
     GuestDrawer drawer(dice, scenario);

@@ -7,7 +7,7 @@
 
 namespace inquest::sim {
 
-/// May delay the other events, so it is drawn last. Pre: the world begins at level 4 or higher.
+/// May delay the other events, so it is drawn last.
 void draw_machines(Dice& dice, Scenario& scenario, Duration length);
 
 }  // namespace inquest::sim

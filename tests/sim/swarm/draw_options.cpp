@@ -38,7 +38,7 @@ std::pair<std::string, std::string> changed_option(Dice& dice, const Scenario& s
 }  // namespace
 
 void draw_option_changes(Dice& dice, Scenario& scenario, Duration length) {
-    if (scenario.furniture.vms == 0 || scenario.level < 4 || !dice.chance(30)) return;
+    if (scenario.furniture.vms == 0 || !dice.chance(30)) return;
     const auto vms = static_cast<std::size_t>(scenario.furniture.vms);
     for (auto left = dice.between(1, 4); left > 0; --left) {
         Event change{.when = dice.between(length / 6 / 1ms, length / 1ms) * 1ms,

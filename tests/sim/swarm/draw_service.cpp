@@ -42,7 +42,7 @@ void draw_hung_first_card(Dice& dice, Scenario& scenario, Duration length) {
 }  // namespace
 
 void draw_service(Dice& dice, Scenario& scenario, Duration length) {
-    if (scenario.furniture.vms == 0 || scenario.level < 3 || !dice.chance(35)) return;
+    if (scenario.furniture.vms == 0 || !dice.chance(35)) return;
     if (!scenario.ceph) insert_event(scenario.events, {.when = 3s, .verb = Verb::recovery});
     for (const Verb verb : {Verb::storage_errors, Verb::storage_stall}) {
         Event event = service_fault(dice, scenario, verb, length);
@@ -56,7 +56,7 @@ void draw_service(Dice& dice, Scenario& scenario, Duration length) {
     Event multipath = service_fault(dice, scenario, Verb::multipath, length);
     multipath.when = 0s;
     if (dice.chance(40)) insert_event(scenario.events, multipath);
-    if (scenario.level >= 4 && dice.chance(40)) draw_hung_first_card(dice, scenario, length);
+    if (dice.chance(40)) draw_hung_first_card(dice, scenario, length);
 }
 
 }  // namespace inquest::sim

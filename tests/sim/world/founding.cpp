@@ -128,11 +128,11 @@ ledger::Restored beginning(const ClusterState& state) {
     return restored;
 }
 
-RecoveryPolicy proposed_recovery(Level level) {
+RecoveryPolicy proposed_recovery() {
     return {.on_storage_loss = OnStorageLoss::recover,
-            .on_network_loss = level >= 4 ? OnNetworkLoss::recover : OnNetworkLoss::migrate,
+            .on_network_loss = OnNetworkLoss::recover,
             .power_on = true,
-            .mend_bonds = level >= 4};
+            .mend_bonds = true};
 }
 
 }  // namespace inquest::sim

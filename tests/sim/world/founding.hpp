@@ -21,7 +21,7 @@ ledger::Restored beginning(const ClusterState& state);
 AgreedMember invited(const ClusterConfig& machines, std::size_t place, MemberId id,
                      const SecretDigest& invitation);
 
-/// What `inquest setup` proposes at that level.
-RecoveryPolicy proposed_recovery(Level level);
+/// What `inquest setup` proposes.
+RecoveryPolicy proposed_recovery();
 
 }  // namespace inquest::sim

@@ -49,7 +49,7 @@ void GuardLine::exchange(Moment now, Guard& guard, const agreement::Agreement& a
     }
     if (has_news)
         news_ = guests::hypervisor_status(state, here_.self, presence_, &preflight_,
-                                          wire::guard_line_level, lease.left > Duration::zero());
+                                          lease.left > Duration::zero());
     if (has_news && presence_) {
         observe_uplink(guard.hypervisor(), now, lease.read.now);
         guests::add_service_report(
@@ -57,7 +57,6 @@ void GuardLine::exchange(Moment now, Guard& guard, const agreement::Agreement& a
             {*presence_, &preflight_, uplinks_, agreement.vm_hosts(), lease.read.now}, *news_);
         fencing::report_holds(access, state, *news_);
     }
-    level_ = state.level;
     const bool is_due = lease.read.now >= duty_due_ || state.index != duty_index_ ||
                         lease.is_enforced != told_enforced_;
     if (!is_due || !presence_) return;

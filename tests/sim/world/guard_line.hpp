@@ -49,7 +49,7 @@ class GuardLine {
     std::optional<placement::HypervisorStatus> take_news();
     /// A member's guard, or this node's, asks or answers about disks.
     void hear(MemberId from, const wire::DiskReport& news, Instant now);
-    wire::HypervisorReport sight() const { return reports_.status(level_); }
+    wire::HypervisorReport sight() const { return reports_.status(); }
     void hear(MemberId from, const wire::HypervisorReport& sight, Instant now) {
         view_.take(from, sight, now);
     }
@@ -83,7 +83,6 @@ class GuardLine {
     std::optional<wire::GuardStatus> presence_;
     wire::Preflight preflight_;
     guests::Uplinks uplinks_;
-    Level level_ = 0;
     std::optional<placement::HypervisorStatus> news_;
     Instant silent_until_;
     Instant duty_due_{};

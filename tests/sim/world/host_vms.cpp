@@ -103,9 +103,7 @@ void Host::tick_vms(Moment now, Actions& out) {
         enforces_lease_ = agreement::shall_enforce_lease(state, own_status(), left);
     const wire::LeaseUpdate bare{{clock_.since_boot(now), clock_.raw(now)}, left, enforces_lease_};
     wire::LeaseUpdate lease = bare;
-    if (!may_run_vms(*self, life_.incarnation, card_.reported()) ||
-        storage_->own_access().holds_starts())
-        lease.left = {};
+    if (!may_run_vms(*self, life_.incarnation, card_.reported())) lease.left = {};
     guard_line_->exchange(now, *guard_, scribe_.agreement(), {lease, bare}, storage_->own_access(),
                           clock_.realtime(now));
     const auto& presence = guard_line_->presence();

@@ -71,7 +71,7 @@ std::optional<ClusterEntry::Body> new_vm_entry(const VmUuid& uuid, const Host& h
 std::optional<ClusterEntry::Body> incoming_move(const Event& event, const ClusterState& state,
                                                 MemberId to, std::string& why_not) {
     const GuardedVm* vm = state.vms.vm(vm_uuid(event.vms.front()));
-    if (vm == nullptr || !vm->owner || vm->owner->member == to || state.level < 3) {
+    if (vm == nullptr || !vm->owner || vm->owner->member == to) {
         why_not = "Proxmox VE cannot migrate it there";
         return std::nullopt;
     }
@@ -190,7 +190,7 @@ std::optional<ClusterEntry::Body> World::body_of(const Errand& errand, std::size
     if (verb == Verb::disarm) return ArmedSet{Armed::no};
     if (verb == Verb::cluster_stop) return ClusterTargetSet{TargetRole::stopped};
     if (verb == Verb::cluster_start) return ClusterTargetSet{TargetRole::running};
-    if (verb == Verb::recovery) return RecoveryPolicySet{proposed_recovery(state.level)};
+    if (verb == Verb::recovery) return RecoveryPolicySet{proposed_recovery()};
     if (verb == Verb::rekey) return KeyAdded{keys_.draw(state.keys)};
     if (verb == Verb::invite || verb == Verb::join) return invitation_of(errand, asked, why_not);
     if ((verb == Verb::vm_start && errand.event.nodes.empty()) || verb == Verb::vm_stop)
@@ -214,12 +214,12 @@ std::optional<ClusterEntry::Body> World::body_of(const Errand& errand, std::size
     if (verb == Verb::vm_move || verb == Verb::vm_move_restart || verb == Verb::vm_start)
         return VmTargetSet{.uuid = vm_uuid(errand.event.vms.front()),
                            .destination = member->id,
-                           .is_live_only = verb != Verb::vm_move_restart && state.level >= 3};
+                           .is_live_only = verb != Verb::vm_move_restart};
     if (verb == Verb::qm_migrate) return incoming_move(errand.event, state, member->id, why_not);
     if (verb == Verb::maintenance)
         return MaintenanceSet{member->id,
                               errand.event.word == "off" ? Maintenance::off : Maintenance::on,
-                              errand.event.word == "keep-vms" && state.level >= 3};
+                              errand.event.word == "keep-vms"};
     if (verb == Verb::remove || verb == Verb::leave)
         return Removed{member->id, keys_.draw(state.keys)};
     if (verb == Verb::fence_confirm) return DevicesConfirmed{member->id, "root"};
@@ -265,8 +265,8 @@ std::optional<ClusterEntry::Body> World::invitation_of(const Errand& errand, std
         SecretDigest secret{};
         for (std::byte& byte : secret) byte = static_cast<std::byte>(people_.next());
         AgreedMember newcomer = invited(setup_.cluster, node, state.next_id(), secret);
-        if (state.level >= 4)
-            newcomer.token_expires = (hosts_[asked].clock().realtime(now_) + 1h) / 1s;
+
+        newcomer.token_expires = (hosts_[asked].clock().realtime(now_) + 1h) / 1s;
         return Invited{std::move(newcomer)};
     }
     if (joins) hand_token(node, asked);

@@ -36,7 +36,6 @@ void World::probe_sizes(std::size_t from) {
     if ((vms() == 0 && !setup_.bond) || now_ < rules.probes_due) return;
     rules.probes_due = now_ + FullSizeWatch::tick;
     const ClusterState& state = host.scribe().agreement().state();
-    if (state.level < full_size_level) return;
     if (std::exchange(rules.targets_index, state.index) != state.index)
         rules.sizes.set_targets(size_targets(host.papers().cluster, host.self()));
     const auto loss = [&](PathId path, MemberId peer) { return host.node().loss_from(path, peer); };

@@ -63,19 +63,6 @@ TEST_CASE("also with odd timings, a path that is off, and a member that is on on
     check_reads_back(state);
 }
 
-TEST_CASE("a lower watchdog time gets a warning while release 0.3 may still use the mux") {
-    ClusterState state = agreed_cluster();
-    const HostConfig lower = read_back(state);
-    state.timing.watchdog = 141s;
-    const auto warns = [&](Level level) {
-        state.level = level;
-        return std::ranges::count(changes_between(state, lower).complaints, "timing.watchdog",
-                                  &Complaint::key) == 1;
-    };
-    CHECK(warns(2));
-    CHECK_FALSE(warns(3));
-}
-
 TEST_CASE("the rendered file says who wrote it and how to change it") {
     const std::string text = render(agreed_cluster());
     CHECK(text.starts_with("# Written by inquestd"));

@@ -28,7 +28,6 @@ struct Survivor {
     std::map<std::string, fencing::DeviceCommand> last;  ///< by device
 
     explicit Survivor(int self = 1, std::vector<MemberId> run_by = {}) : recovery(id(self)) {
-        told().accept(LevelSet{3, "0"});
         FenceDevice ceph{.name = "ceph", .agent = "fence_ceph", .proves = FenceProof::storage};
         ceph.plugs = {{id(3), "192.0.2.3"}};
         ceph.run_by = std::move(run_by);

@@ -9,8 +9,8 @@ namespace {
 using Outcome = StorageNode::Outcome;
 
 /// Member 1, which has just asked for the status of member 3's cut.
-StorageNode checking(Level level) {
-    StorageNode node(level, 1);
+StorageNode checking() {
+    StorageNode node(1);
     condemn(node.told.told);
     node.told.told.accept(begin(node.told.told, 1, {id(2)}));
     node.told.told.accept(answer(node.told.told, 0, id(2)));
@@ -23,7 +23,7 @@ StorageNode checking(Level level) {
 }  // namespace
 
 TEST_CASE("standing cuts: one that stands costs no entry and no order") {
-    StorageNode node = checking(3);
+    StorageNode node = checking();
     const std::uint64_t index = node.state().index;
     node.answer(Outcome::is_off);
     CHECK(node.look().empty());
@@ -34,35 +34,30 @@ TEST_CASE("standing cuts: one that stands costs no entry and no order") {
 }
 
 TEST_CASE("standing cuts: one that was lifted is repeated, with an alert") {
-    for (const Level level : {Level{2}, Level{3}}) {
-        for (const Outcome outcome : {Outcome::switched, Outcome::failed}) {
-            StorageNode node = checking(level);
-            node.answer(Outcome::is_on);
-            REQUIRE(node.look() == "off");
-            node.answer(outcome);
-            CHECK(node.look().empty());
-            CHECK(node.alerts ==
-                  std::vector<std::string>{outcome == Outcome::failed ? "lifted" : "cut-again"});
-        }
+    for (const Outcome outcome : {Outcome::switched, Outcome::failed}) {
+        StorageNode node = checking();
+        node.answer(Outcome::is_on);
+        REQUIRE(node.look() == "off");
+        node.answer(outcome);
+        CHECK(node.look().empty());
+        CHECK(node.alerts ==
+              std::vector<std::string>{outcome == Outcome::failed ? "lifted" : "cut-again"});
     }
 }
 
 TEST_CASE("standing cuts: a member that cannot confirm its state repeats none") {
-    for (const Level level : {Level{2}, Level{3}}) {
-        StorageNode node = checking(level);
-        node.answer(Outcome::is_on);
-        node.commits = false;
-        node.in_touch = level >= 3;
-        for (int minute = 0; minute < 5; ++minute, node.now += 1min) CHECK(node.look().empty());
-        node.told.told.accept(IncarnationBegun{id(3), Incarnation(5), 41U});
-        node.commits = node.in_touch = true;
-        CHECK(node.look().empty());
-        CHECK(node.alerts.empty());
-    }
+    StorageNode node = checking();
+    node.answer(Outcome::is_on);
+    node.commits = false;
+    for (int minute = 0; minute < 5; ++minute, node.now += 1min) CHECK(node.look().empty());
+    node.told.told.accept(IncarnationBegun{id(3), Incarnation(5), 41U});
+    node.commits = true;
+    CHECK(node.look().empty());
+    CHECK(node.alerts.empty());
 }
 
 TEST_CASE("standing cuts: the node's next boot cancels a repetition") {
-    StorageNode node = checking(3);
+    StorageNode node = checking();
     node.answer(Outcome::is_on);
     REQUIRE(node.look() == "off");
     node.told.told.accept(IncarnationBegun{id(3), Incarnation(5), 41U});

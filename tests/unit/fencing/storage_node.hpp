@@ -29,10 +29,8 @@ struct StorageNode {
     fencing::CommandId last_order = 0;
     std::vector<std::string> alerts;
 
-    explicit StorageNode(Level level, int member = 3, std::uint32_t boot = 4,
-                         const std::string& saved = "")
+    explicit StorageNode(int member = 3, std::uint32_t boot = 4, const std::string& saved = "")
         : self(id(member)), decisions(self, Incarnation(boot), saved, boot + saved.size()) {
-        told.told.accept(LevelSet{level, "0"});
         FenceDevice san = *state().device("san");
         san.covers = {"nfs:san"};
         told.told.accept(FenceDeviceSet{san});
@@ -45,8 +43,7 @@ struct StorageNode {
     std::string look() {
         std::vector<std::string> words;
         for (bool has_asked = true; has_asked;) {
-            const bool has_recent_read_barrier =
-                state().level < 3 ? in_touch : now < confirmed_until;
+            const bool has_recent_read_barrier = now < confirmed_until;
             const fencing::Steps steps =
                 decisions.step({state(), now, has_recent_read_barrier, in_touch, in_touch, guests,
                                 has_only_own_vms});

@@ -45,21 +45,18 @@ TEST_CASE("unfencing: which boot orders it") {
          },
          "status", false},
     };
-    for (const Level level : {Level{2}, Level{3}}) {
-        for (const Row& row : rows) {
-            CAPTURE(row.why);
-            StorageNode node(level);
-            row.is(node);
-            CHECK(node.look() == row.orders);
-            CHECK(node.access().holds_starts() == (row.holds_starts && level < 3));
-            const auto hold = node.access().hold_on({});
-            CHECK((hold && hold->bars_start) == (row.holds_starts && level >= 3));
-        }
+    for (const Row& row : rows) {
+        CAPTURE(row.why);
+        StorageNode node;
+        row.is(node);
+        CHECK(node.look() == row.orders);
+        const auto hold = node.access().hold_on({});
+        CHECK((hold && hold->bars_start) == row.holds_starts);
     }
 }
 
 TEST_CASE("unfencing: a device that is new beside VMs is only asked for its status") {
-    StorageNode node(3);
+    StorageNode node;
     node.guests = RunningVms::some;
     REQUIRE(node.look() == "status");
     node.answer(Outcome::is_off);
@@ -77,7 +74,7 @@ TEST_CASE("unfencing: a device that is new beside VMs is only asked for its stat
 }
 
 TEST_CASE("unfencing: a boot waits until it is accepted, and its first VM until it is unfenced") {
-    StorageNode node(3, 3, 5);
+    StorageNode node(3, 5);
     CHECK(node.look().empty());
     node.told.told.accept(IncarnationBegun{id(3), Incarnation(5), 41U});
     CHECK(node.look() == "on");
@@ -94,7 +91,7 @@ TEST_CASE("unfencing: a boot waits until it is accepted, and its first VM until 
 }
 
 TEST_CASE("unfencing: the order follows its entry at once, or not at all") {
-    StorageNode node(3);
+    StorageNode node;
     const fencing::Steps steps =
         node.decisions.step({node.state(), node.now, false, true, true, RunningVms::none, true});
     CHECK(steps.run.empty());
@@ -120,7 +117,7 @@ TEST_CASE("unfencing: the order follows its entry at once, or not at all") {
 }
 
 TEST_CASE("unfencing: a success ends the open order, and a failure is tried again") {
-    StorageNode node(3);
+    StorageNode node;
     const auto open = [&] { return node.state().member(id(3))->unfencings.size(); };
     for (int i = 0; i < 3; ++i) {
         CHECK(node.look() == "on");
@@ -134,13 +131,13 @@ TEST_CASE("unfencing: a success ends the open order, and a failure is tried agai
     node.unfence();
     CHECK(open() == 1);  // a failed order may still land
 
-    StorageNode lucky(3);
+    StorageNode lucky;
     lucky.unfence();
     CHECK(lucky.state().member(id(3))->unfencings.empty());
 }
 
 TEST_CASE("unfencing: a condemnation, or another plan, cancels the order") {
-    StorageNode node(3);
+    StorageNode node;
     REQUIRE(node.look() == "on");
     SUBCASE("condemned") {
         condemn(node.told.told);
@@ -157,8 +154,8 @@ TEST_CASE("unfencing: a condemnation, or another plan, cancels the order") {
     }
 }
 
-TEST_CASE("unfencing: below level 3 a cut is lifted only without VMs") {
-    StorageNode node(2);
+TEST_CASE("unfencing: a cut is lifted only after the acquittal") {
+    StorageNode node;
     node.unfence();
     node.guests = RunningVms::some;
     node.half_cut();
@@ -166,17 +163,15 @@ TEST_CASE("unfencing: below level 3 a cut is lifted only without VMs") {
     node.acquit();
     REQUIRE(node.look() == "status");
     node.answer(Outcome::is_off);
-    CHECK(node.look().empty());
+    CHECK(node.look() == "on");
     CHECK(node.alerts == std::vector<std::string>{"cut-off"});
-    CHECK(node.access().error() ==
-          "its storage access is not confirmed yet; san unfences it when no guarded VM runs here");
 
-    StorageNode next_run(2, 3, 4, node.access().saved());
+    StorageNode next_run(3, 4, node.access().saved());
     CHECK(next_run.look() == "on");
 }
 
 TEST_CASE("unfencing: a node that is cut and not condemned alerts, and lifts the cut beside VMs") {
-    StorageNode node(3);
+    StorageNode node;
     node.unfence();
     node.guests = RunningVms::some;
     node.now += 1min;
@@ -205,12 +200,12 @@ TEST_CASE("unfencing: an attempt that is over before the next step counts, once"
         node.decisions.take(agreement::Applied{40, entry(Condemned{id(3), Incarnation(4)})});
         node.decisions.take(agreement::Applied{index, entry(FenceBegun{id(3), 40})});
     };
-    StorageNode node(3);
+    StorageNode node;
     node.unfence();
     attempt(node, 41);
     node.unfence();
 
-    StorageNode next_run(3, 3, 4, node.access().saved());
+    StorageNode next_run(3, 4, node.access().saved());
     REQUIRE(next_run.look() == "status");
     next_run.answer(Outcome::is_on);
     attempt(next_run, 41);
@@ -220,7 +215,7 @@ TEST_CASE("unfencing: an attempt that is over before the next step counts, once"
 }
 
 TEST_CASE("unfencing: each boot orders it once") {
-    StorageNode node(3);
+    StorageNode node;
     node.unfence();
     const std::string saved = node.access().saved();
     struct Row {
@@ -244,7 +239,7 @@ TEST_CASE("unfencing: each boot orders it once") {
     };
     for (const Row& row : rows) {
         CAPTURE(row.why);
-        StorageNode next(3, 3, row.boot, row.saved);
+        StorageNode next(3, row.boot, row.saved);
         FenceDevice san = *next.state().device("san");
         row.change(san);
         next.told.told.tell(FenceDeviceSet{san});
@@ -254,7 +249,7 @@ TEST_CASE("unfencing: each boot orders it once") {
 }
 
 TEST_CASE("unfencing: it holds only the VMs on its storage") {
-    StorageNode node(3);
+    StorageNode node;
     REQUIRE(node.look() == "on");
     ClusterState state = node.state();
     wire::DesiredState desired;
@@ -276,7 +271,7 @@ TEST_CASE("unfencing: it holds only the VMs on its storage") {
 }
 
 TEST_CASE("unfencing: that of a boot goes on beside VMs, if they are known to be its own") {
-    StorageNode node(3);
+    StorageNode node;
     REQUIRE(node.look() == "on");
     node.answer(Outcome::failed);
     node.now += 5s;
@@ -287,7 +282,7 @@ TEST_CASE("unfencing: that of a boot goes on beside VMs, if they are known to be
     node.has_only_own_vms = true;
     CHECK(node.look() == "on");
 
-    StorageNode next_run(3, 3, 4, node.access().saved());
+    StorageNode next_run(3, 4, node.access().saved());
     next_run.guests = RunningVms::some;
     REQUIRE(next_run.look() == "status");
     next_run.answer(Outcome::failed);

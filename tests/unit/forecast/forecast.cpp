@@ -383,8 +383,6 @@ TEST_SUITE("forecast") {
               "report`); I/O errors of a shared file count as a hang");
         set_levels({"self"});
         CHECK(after(ServiceFault::storage_hangs).starts_with("84: it is fenced after 40s"));
-        state.level = 3;
-        CHECK(after(ServiceFault::storage_hangs) == "never: it has no fence device");
     }
 
     TEST_CASE_FIXTURE(Rack, "OSDs that are cut off with a node delay its fence for lost storage") {

@@ -176,12 +176,6 @@ TEST_SUITE("the forecast agrees with the simulator") {
                        [](ClusterConfig& cluster) { cluster.timing.lease = 4min; });
     }
 
-    TEST_CASE("below cluster level 3, where levels run in turn") {
-        const std::string header = "topology 3 lan-a:udp:sw-a lan-b:udp:sw-b\nvms 3\nlevel 2\n";
-        check_forecast({"bmc pdu", 0, header});
-        check_forecast({wizards_with_ceph, 0, header});
-    }
-
     TEST_CASE("where the node has the deciding vote") {
         check_forecast(
             {"bmc self", 0, "topology 3 lan-a:udp:sw-a lan-b:udp:sw-b\nvms 3\nvoters n1 n2\n"},

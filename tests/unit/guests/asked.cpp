@@ -41,14 +41,12 @@ int guard_all(VmsTold& told, const wire::VmGuardChange& change, const wire::VmLo
 TEST_CASE("asked guests: a VM is guarded sentence by sentence") {
     VmsTold told;
     wire::VmGuardChange change = change_of(1);
-    change.nodes = {"n3", "n1", "n3"};
-    change.probes = {"192.0.2.80"};
-    change.priority = 7;
+    change.patch = {{"nodes", "n3,n1,n3"}, {"probe", "192.0.2.80"}, {"priority", "7"}};
     CHECK(guard_all(told, change, domain(1, "/srv/a", 2 * definition_part_bytes_max)) == 4);
     const VmSettings& settings = told.vm(1).settings;
     CHECK(settings.allowed == std::vector<MemberId>{id(1), id(3)});
     CHECK((settings.priority == 7 && settings.memory_mib == 2048 && settings.vcpus == 2));
-    CHECK(settings.probes == change.probes);
+    CHECK(settings.probes == std::vector<std::string>{"192.0.2.80"});
     CHECK(told.vm(1).target_role == TargetRole::stopped);
     wire::VmLookupResult running = domain(2, "/srv/b");
     running.running = true;
@@ -69,8 +67,8 @@ TEST_CASE("asked guests: what cannot be guarded is said before anything is asked
         {"it has a fault",
          [](VmsTold&, auto&, wire::VmLookupResult& found) { found.problems = {"no disk"}; },
          "has not shown"},
-        {"no such node", [](VmsTold&, auto& change, auto&) { change.nodes = {"n9"}; }, "n9"},
-        {"no address", [](VmsTold&, auto& change, auto&) { change.probes = {"web"}; }, "web"},
+        {"no such node", [](VmsTold&, auto& change, auto&) { change.patch["nodes"] = "n9"; }, "n9"},
+        {"no address", [](VmsTold&, auto& change, auto&) { change.patch["probe"] = "web"; }, "web"},
         {"another guarded VM has its disk",
          [](VmsTold& told, auto&, auto&) { guard_all(told, change_of(2), domain(2, "/srv/a")); },
          "vm2 writes to the same disk"},
@@ -121,13 +119,13 @@ TEST_CASE("asked guests: its owner may let a running VM go, others a stopped one
     const wire::VmUnguardChange change{"vm1"};
     const auto said = [&] { return entry_for(change, told.told.state, n1); };
     REQUIRE(said().has_value());
-    CHECK(std::get<VmUnguarded>(said()->body) == VmUnguarded{uuid(1), no_member_id});
+    CHECK(std::get<VmUnguarded>(said()->body) == VmUnguarded{uuid(1), no_member_id, id(1)});
     told.accept(given(1, 2));
     CHECK_FALSE(said().has_value());
     told.accept(released(1, 2));
     told.accept(given(1, 1, 2));
     REQUIRE(said().has_value());
-    CHECK(std::get<VmUnguarded>(said()->body) == VmUnguarded{uuid(1), id(1)});
+    CHECK(std::get<VmUnguarded>(said()->body) == VmUnguarded{uuid(1), id(1), id(1)});
     CHECK_FALSE(entry_for(wire::VmUnguardChange{"vm9"}, told.told.state, n1).has_value());
 }
 
@@ -158,32 +156,14 @@ TEST_CASE("asked guests: what is wanted, and where") {
     CHECK_FALSE(said("vm9", "").has_value());
 }
 
-TEST_CASE("asked guests: what a cluster below level 3 refuses with a reason") {
-    VmsTold told;
-    const auto is_too_new = [&](const wire::VmGuardChange& change, std::size_t padding = 0) {
-        const wire::VmLookupResult found = domain(1, "/srv/a", padding);
-        const VmAnswer next = entry_for(change, told.told.state, n1, &found);
-        return !next && next.error().why.ends_with("needs release 0.4 on all nodes");
-    };
-    for (const bool is_old : {true, false}) {
-        CHECK(is_too_new({.vm = "Windows 10"}) == is_old);
-        CHECK(is_too_new({.vm = std::string(64, 'y')}) == is_old);
-        CHECK(is_too_new({.vm = "vm1", .on_shutdown = OnShutdown::stay_off}) == is_old);
-        CHECK(is_too_new(change_of(1), 70'000) == is_old);
-        CHECK_FALSE(is_too_new({.vm = "vm1", .on_shutdown = OnShutdown::restart}));
-        if (is_old) raise_level(told.told);
-    }
-}
-
 TEST_CASE("asked guests: options change from any node, and the definition stays") {
     VmsTold told;
-    raise_level(told.told);
     told.accept(guarded(1));
     told.accept(given(1, 3));
     const wire::VmLookupResult stale = domain(1, "/srv/old");
-    guard_all(told, {.vm = "vm1", .on_shutdown = OnShutdown::stay_off, .keeps_definition = true},
+    guard_all(told, {.vm = "vm1", .keeps_definition = true, .patch = {{"on_shutdown", "stay-off"}}},
               stale);
-    guard_all(told, {.vm = "vm1", .priority = 9, .keeps_definition = true}, stale);
+    guard_all(told, {.vm = "vm1", .keeps_definition = true, .patch = {{"priority", "9"}}}, stale);
     const VmSettings& settings = told.vm(1).settings;
     CHECK((settings.priority == 9 && on_shutdown(settings) == OnShutdown::stay_off));
     CHECK(settings.definition.text() == "<domain/>");
@@ -191,7 +171,6 @@ TEST_CASE("asked guests: options change from any node, and the definition stays"
 
 TEST_CASE("asked guests: a start leaves a move alone, and a cancel ends it") {
     VmsTold told;
-    raise_level(told.told);
     told.accept(guarded(1));
     told.accept(given(1, 3));
     const auto want = [&](const wire::VmTargetChange& change) {

@@ -14,7 +14,6 @@ using Drift = VmDrift::What;
 /// Member 3 owns vm1, and its guard has seen a snapshot.
 struct Proposing {
     Proposing() {
-        raise_level(cluster.told);
         cluster.accept(guarded(1));
         cluster.accept(given(1, 3));
     }

@@ -110,8 +110,7 @@ TEST_CASE("duties: what a VM is to this boot") {
 }
 
 TEST_CASE("duties: --keep-vms stops no VM that level 4 still lists as hibernated") {
-    VmsTold told;
-    told.accept(LevelSet{4, "0.5"});
+    VmsTold told(3, 4);
     told.accept(guarded(1));
     told.accept(given(1, 1));
     told.accept(failed(1, 1, 100, VmFailure::What::saved));
@@ -221,22 +220,6 @@ TEST_CASE("duties: what has ended is released by whoever owned it under this ker
         CHECK(release.has_value() == row.owed);
         if (release) CHECK(*release == released(1, 1));
     }
-}
-
-TEST_CASE("duties: the daemon ends a cancelled move that a guard of 0.3 cannot end") {
-    VmsTold told = with_one();
-    told.told.accept(LevelSet{3, "0.4"});
-    told.accept(given(1, 1));
-    told.accept(VmTargetSet{uuid(1), TargetRole::running, id(2)});
-    wire::GuardStatus presence;
-    presence.vms = {seen(wire::VmState::running)};
-    CHECK(move_ends_for_guard_0_3(told.vms(), presence).empty());
-    told.accept(VmTargetSet{uuid(1), TargetRole::running});
-    const auto ends = move_ends_for_guard_0_3(told.vms(), presence);
-    REQUIRE(ends.size() == 1);
-    CHECK(failed_move_of(told.vms(), ends[0], n1).has_value());
-    presence.vms = {seen(wire::VmState::stopping)};
-    CHECK(move_ends_for_guard_0_3(told.vms(), presence).empty());
 }
 
 TEST_CASE("duties: a failure is told of the ownership that stands") {

@@ -16,7 +16,6 @@ struct Leaving : Service {
     Leaving() {
         add(1, 1);
         add(2, 2);
-        state.level = 4;
         state.member(id(2))->votes = Vote::yes;
         state.vms.vm(uuid(1))->settings.disks = {{1, digest_of("rbd:vms")}};
         host(2).is_leaving = true;

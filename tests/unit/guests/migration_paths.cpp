@@ -125,16 +125,6 @@ TEST_CASE("migration paths: the choice, then the first, then the fastest, while 
     }
 }
 
-TEST_CASE("migration paths: a guard of release 0.4 gets one address, which no fault changes") {
-    Source source;
-    source.heard(0).status = silent;
-    const auto order =
-        wire::decode_guard_order(wire::encode(wire::GuardOrder(source.desired()), 2));
-    const wire::DesiredVm vm =
-        std::get<wire::DesiredState>(order.value_or(wire::GuardOrder())).vms.at(0);
-    CHECK(wire::allowed_paths(vm.move.paths, vm.to) == wire::MigrationPaths{{"", "a"}});
-}
-
 TEST_CASE("migration paths: the ledger takes no setting that cluster.toml could not hold") {
     ClusterState state = Source().state;
     CHECK(set_recovery_policy(state, {{.migration_path = "leg"}}) == EntryRefusal::malformed);

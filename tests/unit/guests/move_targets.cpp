@@ -12,7 +12,10 @@ using namespace inquest::test;
 using Fact = placement::Finding::Kind;
 
 struct Source : Service {
-    Source() { add(1, 1); }
+    Source() {
+        add(1, 1);
+        for (const int other : {2, 3}) report(other, Fact::preflight_done, 1);
+    }
     void drain_to(int to) {
         accept(VmTargetSet{.uuid = uuid(1), .destination = id(to), .from = id(1)});
     }
@@ -97,14 +100,12 @@ TEST_CASE("move targets: a health check ends no guest that could start nowhere")
 
 TEST_CASE("move targets: they take turns after failed moves") {
     Source node;
-    SUBCASE("at level 3") {}
-    SUBCASE("at level 4") { node.told.state.level = 4; }
     for (const int to : {2, 3, 2}) {
         CHECK(plan_drain(node.told.state, node.hosts, id(1)).at(0).to == id(to));
         node.drain_to(to);
         node.fail_move();
     }
-    CHECK(node.vm(1).failed_targets.size() == (node.told.state.level < 4 ? 0U : 2U));
+    CHECK(node.vm(1).failed_targets.size() == 2);
     node.drain_to(3);
     node.arrive(1);
     CHECK(node.vm(1).failed_targets.empty());
@@ -112,8 +113,6 @@ TEST_CASE("move targets: they take turns after failed moves") {
 
 TEST_CASE("move targets: a new drain follows the wishes again") {
     Source node;
-    SUBCASE("at level 3") {}
-    SUBCASE("at level 4") { node.told.state.level = 4; }
     node.add(1, 0, {.prefer = {id(3), id(2)}});
     node.drain_to(3);
     node.fail_move();
@@ -145,7 +144,6 @@ TEST_CASE("move targets: a failed move sends no VM to a node that has lost a sto
 
 TEST_CASE("move targets: after a day a failed move no longer outranks a wish") {
     Source node;
-    node.told.state.level = 4;
     ServiceOptions options{.prefer = {id(3), id(2)}, .failback = true};
     options.on_storage_loss = OnStorageLoss::recover;
     node.add(1, 0, options);

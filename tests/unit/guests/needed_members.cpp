@@ -8,7 +8,6 @@ namespace inquest::test::needed_members_test {
 TEST_CASE("a quorum of two in three needs a member once another is gone") {
     Service cluster;
     ClusterState& state = cluster.told.state;
-    state.level = 4;
     state.member(id(2))->addresses = {{PathId(0), "198.51.100.2"}};
     wire::Quorum quorum{"Ceph", 2};
     for (const char* name : {"n1", "198.51.100.2", "N3.example.org"})
@@ -27,9 +26,6 @@ TEST_CASE("a quorum of two in three needs a member once another is gone") {
     SUBCASE("it is condemned") { state.member(id(2))->condemnation = Condemnation{}; }
     CHECK(needs(3));
     CHECK_FALSE(needs(2));
-    state.level = 3;
-    CHECK_FALSE(needs(3));
-    state.level = 4;
     quorum.voters.push_back({{"outsider"}});
     CHECK_FALSE(needs(3));
     CHECK_FALSE(needs(0));
@@ -40,7 +36,6 @@ TEST_CASE("a quorum of two in three needs a member once another is gone") {
 TEST_CASE("a quorum may need a member under another name") {
     Service cluster;
     ClusterState& state = cluster.told.state;
-    state.level = 4;
     wire::Quorum quorum{"Ceph", 2};
     for (const char* name : {"203.0.113.3", "b", "c"}) quorum.voters.push_back({{name}});
     const auto needs_n3 = [&] {

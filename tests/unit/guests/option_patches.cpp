@@ -2,7 +2,6 @@
 #include "heartbeat/core/cluster/service_options.hpp"
 #include "heartbeat/guests/vm_requests.hpp"
 #include "heartbeat/vm_options/patch.hpp"
-#include "heartbeat/vm_options/whole_request.hpp"
 #include "heartbeat/wire/bus/cluster_codec.hpp"
 #include "tests/unit/core/cluster/vm_states.hpp"
 
@@ -44,8 +43,7 @@ wire::VmGuardChange patch(const Texts& texts) {
 }
 
 struct TwoVms : VmsTold {
-    explicit TwoVms(Level level = 4) {
-        told.accept(LevelSet{level, "0.2"});
+    TwoVms() {
         accept(guarded(1));
         accept(guarded(2));
     }
@@ -72,35 +70,27 @@ wire::VmLookupResult lookup(int vm) {
     return found;
 }
 
-TEST_CASE("patches: each option is set, read and unset through either form of the request") {
+TEST_CASE("patches: each option is set, read and unset") {
     REQUIRE(every_option().size() == vm_options::all_options().size());
-    TwoVms now, old;
-    const auto set = [&](const Texts& texts) {
-        now.set(texts);
-        const auto before = vm_options::chosen_in(old.told.state, old.vm(1).settings);
-        old.accept(old.prepare(vm_options::whole_request(patch(texts), before).value()));
-        CHECK(now.vm(1).settings == old.vm(1).settings);
-    };
-    set(every_option());
+    TwoVms now;
+    now.set(every_option());
     CHECK(now.texts() == every_option());
     CHECK(service_options(now.vm(1).settings).health_timeout == std::chrono::seconds(90));
-    set({{"spread", "none"}});
+    now.set({{"spread", "none"}});
     CHECK(now.texts().size() == every_option().size() - 1);
     now.set(vm_options::full_patch({}));
     CHECK(now.vm(1).settings == vm_settings());
     CHECK(now.texts().empty());
 }
 
-TEST_CASE("patches: a restart limit that an older ledger would stop the VM for is held back") {
-    for (const Level level : {Level{3}, Level{4}}) {
-        TwoVms cluster(level);
-        cluster.told.state.vms.vm(uuid(1))->failures.resize(2);
-        cluster.set({{"max_restarts", "2/1h"}});
-        cluster.set({{"max_restarts", "1/1h"}, {"priority", "7"}});
-        CHECK(cluster.vm(1).settings.restarts.most == (level == 4 ? 1 : 2));
-        CHECK(cluster.vm(1).settings.priority == 7);
-        CHECK_FALSE(has_given_up(cluster.vm(1)));
-    }
+TEST_CASE("patches: a stricter restart limit stops no VM for its earlier failures") {
+    TwoVms cluster;
+    cluster.told.state.vms.vm(uuid(1))->failures.resize(2);
+    cluster.set({{"max_restarts", "2/1h"}});
+    cluster.set({{"max_restarts", "1/1h"}, {"priority", "7"}});
+    CHECK(cluster.vm(1).settings.restarts.most == 1);
+    CHECK(cluster.vm(1).settings.priority == 7);
+    CHECK_FALSE(has_given_up(cluster.vm(1)));
 }
 
 TEST_CASE("patches: a change of any option makes an entry stale, and its repetition keeps both") {
@@ -145,20 +135,11 @@ TEST_CASE("patches: a definition that the owner reports meanwhile stays") {
     CHECK(cluster.vm(1).settings.priority == 7);
 }
 
-TEST_CASE("patches: only an entry of level 4 names its basis") {
-    TwoVms old(3);
+TEST_CASE("patches: a stored log below level 4 takes no basis and no restart for a lost uplink") {
+    VmsTold old(3, 3);
+    old.accept(guarded(1));
     CHECK(old.tell(TwoVms().prepare(patch({{"priority", "7"}}))) == "old-level");
-    old.set({{"priority", "7"}});
-}
-
-TEST_CASE("patches: a restart for a lost uplink needs level 4") {
-    TwoVms old(3);
-    old.set({{"on_network_loss", "migrate"}});
-    const Texts recover{{"on_network_loss", "recover"}};
-    const VmAnswer answer = entry_for(patch(recover), old.told.state, {}, nullptr);
-    REQUIRE_FALSE(answer.has_value());
-    CHECK(answer.error().why == "--on-network-loss recover needs release 0.5 on all nodes");
-    TwoVms().set(recover);
+    TwoVms().set({{"on_network_loss", "recover"}});
     for (const ClusterEntry::Body& body : std::vector<ClusterEntry::Body>{
              RecoveryPolicySet{{.on_network_loss = OnNetworkLoss::recover}},
              RecoveryPolicySet{{.mend_bonds = true}},

@@ -8,7 +8,6 @@ using namespace std::chrono_literals;
 
 TEST_CASE("restart budget: a health check only reports while no restart is left") {
     ClusterState state;
-    state.level = 3;
     GuardedVm& vm = state.vms.list.emplace_back();
     vm.settings.restarts.most = 1;
     vm.settings.restarts.window = 1h;
@@ -19,9 +18,6 @@ TEST_CASE("restart budget: a health check only reports while no restart is left"
     };
     CHECK(timeout_at(1000) == 1min);
     vm.failures.push_back({.wall_seconds = 1000, .uses_restart = true});
-    CHECK(timeout_at(4600) == 0s);
-    CHECK(timeout_at(4601) == 1min);
-    state.level = 4;
     CHECK(timeout_at(1000) == 1min);
     vm.failures.push_back(
         {.what = VmFailure::What::unhealthy, .wall_seconds = 1000, .uses_restart = false});

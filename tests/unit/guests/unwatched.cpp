@@ -12,8 +12,8 @@ using Drift = VmDrift::What;
 
 /// Member 3 owns vm1, and its guard has just reported.
 struct Owner {
-    explicit Owner(Level level = 5, const VmSettings& settings = vm_settings()) {
-        cluster.accept(LevelSet{level, "0.6"});
+    explicit Owner(Level level = 5, const VmSettings& settings = vm_settings())
+        : cluster(3, level) {
         cluster.accept(guarded(1, settings));
         cluster.accept(given(1, 3));
         reports.take(wire::GuardStatus{.guests = RunningVms::some});

@@ -12,7 +12,6 @@ constexpr ClusterTargetSet start_all{TargetRole::running};
 /// vm3 starts after vm2, and that after vm1.
 struct Chain : Service {
     Chain() {
-        told.state.level = 4;
         add(1, 1);
         add(2, 2, {.after = {uuid(1)}});
         add(3, 3, {.after = {uuid(2)}});

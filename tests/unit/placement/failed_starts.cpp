@@ -11,7 +11,6 @@ using namespace planning;
 TEST_CASE("placement: a request keeps the nodes of failed starts at the end") {
     VmsTold guests;
     guests.accept(guarded(1));
-    guests.told.state.level = 4;
     const auto fail_on = [&](int node, std::uint64_t epoch) {
         guests.accept(given(1, node, epoch));
         guests.accept(failed(1, node, 1000, VmFailure::What::start_failed, epoch));
@@ -43,11 +42,6 @@ TEST_CASE("placement: a request keeps the nodes of failed starts at the end") {
         guests.accept(given(1, 2, 2));
         guests.accept(start);
         CHECK(guests.vm(1).failures.empty());
-    }
-    SUBCASE("level 3 always clears it") {
-        guests.told.state.level = 3;
-        guests.accept(start);
-        CHECK(next() == "vm1->n1");
     }
 }
 

@@ -10,7 +10,6 @@ using namespace planning;
 
 TEST_CASE("placement: a VM returns to its last node, and waits only while that comes up") {
     VmsTold guests;
-    guests.told.accept(LevelSet{4, "0"});
     guests.accept(guarded(1));
     guests.accept(given(1, 3));
     guests.accept(VmReleased{uuid(1), id(3), Incarnation(4), 1});
@@ -33,7 +32,6 @@ TEST_CASE("placement: a VM returns to its last node, and waits only while that c
 TEST_CASE("placement: a VM that a shutdown has handed on keeps its node while that is down") {
     VmsTold guests;
     const ClusterState& state = guests.told.state;
-    guests.told.accept(LevelSet{4, "0"});
     guests.accept(guarded(1));
     guests.accept(given(1, 3));
     guests.told.accept(ShutdownSet{id(3), Incarnation(4)});

@@ -42,7 +42,7 @@ TEST_CASE("placement: what a member tells of its room") {
 }
 
 TEST_CASE("placement: promised memory counts by the cluster's limit, unless a person starts") {
-    Level3 guests;
+    Guests guests;
     guests.add(1, 1);
     guests.accept(released(1, 1));
     Host full = host(2);
@@ -61,7 +61,7 @@ TEST_CASE("placement: promised memory counts by the cluster's limit, unless a pe
 }
 
 TEST_CASE("placement: huge pages count apart") {
-    Level3 guests;
+    Guests guests;
     guests.add(1);
     const Findings pages{{Finding::Kind::huge_pages, "", 2048, {uuid(1)}}};
     Host pooled = with(host(2, 0), pages);
@@ -73,12 +73,11 @@ TEST_CASE("placement: huge pages count apart") {
 }
 
 TEST_CASE("placement: only a start on a named node may exceed its free memory") {
-    Level3 guests;
+    Guests guests;
     guests.add(1);
     const Hosts full{host(1, 100), host(2, 100)};
     guests.accept(VmTargetSet{uuid(1), TargetRole::running, id(2)});
     CHECK(next_of(guests, full) == "vm1 no-memory");
-    guests.told.accept(LevelSet{4, "0.5"});
     CHECK(next_of(guests, full) == "vm1->n2");
     CHECK(next_of(guests, {host(1), host(2, 100)}) == "vm1->n2");
     const Host without_pages = with(host(2), {{Finding::Kind::huge_pages, "", 2048, {uuid(1)}}});

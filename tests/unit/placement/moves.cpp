@@ -8,7 +8,7 @@ namespace inquest::test::moves_test {
 using namespace planning;
 
 TEST_CASE("placement: a move reserves its place, and an earlier move keeps it") {
-    Level3 guests;
+    Guests guests;
     guests.add(1, 1);
     guests.add(2, 1);
     guests.add(3);
@@ -22,7 +22,7 @@ TEST_CASE("placement: a move reserves its place, and an earlier move keeps it") 
 }
 
 TEST_CASE("placement: a source that shuts down keeps its reservations, and a stuck one does not") {
-    Level3 guests;
+    Guests guests;
     guests.add(1, 1);
     guests.add(2, 3);
     guests.accept(VmTargetSet{uuid(1), TargetRole::running, id(2)});
@@ -40,7 +40,7 @@ TEST_CASE("placement: a source that shuts down keeps its reservations, and a stu
 }
 
 TEST_CASE("placement: a copy that has arrived is never refused") {
-    Level3 guests;
+    Guests guests;
     guests.add(1, 1, "db");
     guests.accept(VmTargetSet{uuid(1), TargetRole::running, id(2)});
     guests.add(2, 2, "db");
@@ -72,7 +72,7 @@ TEST_CASE("placement: a copy that has arrived is never refused") {
 }
 
 TEST_CASE("placement: what only a start reads hinders no live move") {
-    Level3 guests;
+    Guests guests;
     guests.add(1, 1);
     const ClusterState& state = guests.told.state;
     const Host lacking =
@@ -88,7 +88,7 @@ TEST_CASE("placement: what only a start reads hinders no live move") {
 }
 
 TEST_CASE("placement: a drain knows groups, findings and restarts") {
-    Level3 guests;
+    Guests guests;
     guests.add(1, 1, "db");
     guests.add(2, 2, "db");
     const Host source = with(host(1), {{Finding::Kind::no_connection, "no CA certificate", 3}});
@@ -101,7 +101,6 @@ TEST_CASE("placement: a drain knows groups, findings and restarts") {
 TEST_CASE("placement: only a person's destination outlasts the shutdown of that node") {
     for (const MemberId from : {id(3), no_member_id}) {
         VmsTold guests;
-        guests.told.accept(LevelSet{4, "0"});
         guests.accept(guarded(1));
         guests.accept(given(1, 3));
         guests.accept(VmTargetSet{.uuid = uuid(1), .destination = id(1), .from = from});

@@ -39,8 +39,7 @@ inline std::string next_of(const VmsTold& guests, const Hosts& hosts,
     return guests.vms().vm(first.vm)->name + " " + std::string(word(first.blocker));
 }
 
-struct Level3 : VmsTold {
-    Level3() { told.accept(LevelSet{3, "0.4"}); }
+struct Guests : VmsTold {
     void add(int number, int owner = 0, const std::string& group = "") {
         VmGuarded said = guarded(number);
         said.settings.group = group;

@@ -15,7 +15,6 @@ TEST_CASE("placement: after a recovery, no VM starts before the slowest watchdog
     ClusterState& state = guests.told.state;
     SUBCASE("its owner is known") {}
     SUBCASE("an old ledger shows it as released") { guests.accept(released(1, 3)); }
-    state.level = 4;
     state.member(id(2))->self_fencing = SelfFencing{{.reset_within = 141s}, 30s};
     guests.told.accept(Recovered{2, id(1), key(2), "alice", 0});
     Host survivor = host(1);
@@ -189,7 +188,7 @@ TEST_CASE("placement: each holdup has a word of its own") {
 
 TEST_CASE("placement: only a missing thing is overridden, and only where no node fits") {
     using Kind = Finding::Kind;
-    Level3 guests;
+    Guests guests;
     guests.add(1);
     CHECK(next_of(guests, {finds(1, Kind::missing, 8192), host(2, 1024)}) == "vm1->n2");
     CHECK(next_of(guests, {finds(1, Kind::missing)}) == "vm1->n1");
@@ -206,7 +205,6 @@ TEST_CASE("placement: a start that waits for its storage does not make its node 
     VmsTold guests;
     guests.accept(guarded(1));
     guests.accept(given(1, 3));
-    guests.told.accept(LevelSet{3, "0"});
     guests.accept(VmReleased{uuid(1), id(3), Incarnation(4), 1});
     Hosts hosts{host(3)};
     hosts[0].resources.starting = starts_at_once_max;

@@ -117,7 +117,6 @@ TEST_CASE("recovery: a host whose storage hangs is fenced") {
 
 TEST_CASE("recovery: a VM without an uplink restarts only if nothing else helps") {
     Service cluster;
-    cluster.told.state.level = 4;
     cluster.add(1, 3, {.on_network_loss = OnNetworkLoss::recover});
     cluster.report(3, Fact::no_uplink, 1, "br0");
     const auto without_proof = cluster.host(3).findings;
@@ -218,31 +217,27 @@ TEST_CASE("recovery: an uplink that is always better elsewhere moves a VM three 
     CHECK(lose_uplink() == "vm1 n1 network");
 }
 
-TEST_CASE("recovery: from level 4 on failed moves use no budget, and the targets take turns") {
-    for (const Level level : {Level{3}, Level{4}}) {
-        Service cluster;
-        cluster.told.state.level = level;
-        cluster.add(1, 1, {.on_network_loss = OnNetworkLoss::migrate});
-        cluster.report(1, Fact::no_uplink, 1, "br0");
-        for (const int other : {2, 3}) cluster.report(other, Fact::has_uplink, 1, "br0");
-        for (int turn = 0; turn < (level == 4 ? 8 : 3); ++turn) {
-            REQUIRE(cluster.recover() == (turn % 2 == 0 ? "vm1 n2 network" : "vm1 n3 network"));
-            const GuardedVm vm = cluster.vm(1);
-            cluster.accept(VmMoveFailed{vm.uuid, id(1), vm.owner->incarnation, vm.epoch,
-                                        vm.move.index, FailedMove::Cause::error, "no route"});
-            cluster.wall += 29;
-            CHECK(cluster.recover().starts_with("it stays"));
-            cluster.wall += 1;
-        }
-        CHECK(cluster.vm(1).automatic_moves.size() == (level == 4 ? 1U : 3U));
-        CHECK(cluster.recover().ends_with("within an hour (last error: no route)") == (level == 3));
+TEST_CASE("recovery: failed moves use no budget, and the targets take turns") {
+    Service cluster;
+    cluster.add(1, 1, {.on_network_loss = OnNetworkLoss::migrate});
+    cluster.report(1, Fact::no_uplink, 1, "br0");
+    for (const int other : {2, 3}) cluster.report(other, Fact::has_uplink, 1, "br0");
+    for (int turn = 0; turn < 8; ++turn) {
+        REQUIRE(cluster.recover() == (turn % 2 == 0 ? "vm1 n2 network" : "vm1 n3 network"));
+        const GuardedVm vm = cluster.vm(1);
+        cluster.accept(VmMoveFailed{vm.uuid, id(1), vm.owner->incarnation, vm.epoch, vm.move.index,
+                                    FailedMove::Cause::error, "no route"});
+        cluster.wall += 29;
+        CHECK(cluster.recover().starts_with("it stays"));
+        cluster.wall += 1;
     }
+    CHECK(cluster.vm(1).automatic_moves.size() == 1);
+    CHECK_FALSE(cluster.recover().ends_with("within an hour (last error: no route)"));
 }
 
 TEST_CASE("recovery: further nodes get a live try, and the third order allows the restart") {
     Service cluster;
     cluster.told = VmsTold(5).told;
-    cluster.told.state.level = 4;
     for (const int number : {4, 5}) {
         cluster.hosts.push_back(cluster.host(1));
         cluster.hosts.back().member = id(number);

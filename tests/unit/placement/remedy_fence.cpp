@@ -10,7 +10,6 @@ namespace {
 /// The disk of vm1 hangs on n3, and n2 reads it.
 struct Scene : Service {
     Scene() {
-        told.state.level = 4;
         add(1, 3, {.on_storage_loss = OnStorageLoss::recover});
         report(3, Fact::storage_hung, 1, "/srv");
         report(2, Fact::storage_readable, 1);
@@ -103,13 +102,10 @@ TEST_CASE("storage fence: it limits only other fences for lost storage") {
     CHECK(are_storage_fences_limited(state, *state.member(id(1)), scene.wall));
 }
 
-TEST_CASE("storage fence: three earlier moves keep a VM down only below level 4") {
+TEST_CASE("storage fence: three earlier moves keep no VM down") {
     Scene scene;
     scene.told.state.vms.vm(uuid(1))->automatic_moves.assign(
         3, {MoveCause::storage, id(1), id(3), scene.wall});
-    scene.told.state.level = 3;
-    CHECK(scene.recover().ends_with("3 such moves within an hour"));
-    scene.told.state.level = 4;
     CHECK(scene.recover() == "fence");
 }
 

@@ -1,4 +1,4 @@
-// A cluster at level 3 whose hosts report findings, for the tests of recovery, order and wishes.
+// A cluster  whose hosts report findings, for the tests of recovery, order and wishes.
 #pragma once
 
 #include "heartbeat/core/cluster/service_options.hpp"
@@ -19,7 +19,6 @@ struct Service : VmsTold {
     using Fact = placement::Finding::Kind;
 
     Service() {
-        told.state.level = 3;
         told.accept(FencePlanSet{id(3), plan({"pdu-a"})});
         for (const int number : {1, 2, 3})
             hosts.push_back({.member = id(number),

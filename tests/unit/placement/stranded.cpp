@@ -11,7 +11,6 @@ namespace {
 /// The disk of vm1 hangs on n3, and n2 reads it.
 struct Scene : Service {
     Scene() {
-        told.state.level = 4;
         told.accept(RecoveryPolicySet{{.on_storage_loss = OnStorageLoss::recover,
                                        .on_network_loss = OnNetworkLoss::recover}});
         add(1, 3);
@@ -73,14 +72,13 @@ TEST_CASE("stranded: the coordinator fences only where that helps") {
     CHECK_FALSE(scene.helps());
 }
 
-TEST_CASE("stranded: the heartbeat and the entry need level 4") {
+TEST_CASE("stranded: a stored log below level 4 has no such entry") {
     Scene scene;
     ClusterState& state = scene.told.state;
     const Condemned entry = lost_storage_condemnation(state, *state.member(id(3)), scene.wall);
     CHECK(check_lost_storage(state, entry) == EntryRefusal::none);
     state.level = 3;
     CHECK(check_lost_storage(state, entry) == EntryRefusal::malformed);
-    CHECK_FALSE(scene.says_so());
 }
 
 }  // namespace inquest::test::stranded_test

@@ -26,18 +26,6 @@ TEST_CASE("watchdog drivers: a timeout counts twice unless the driver is known t
         check(driver, 17s, 161s);
 }
 
-TEST_CASE("watchdog drivers: only running VMs keep the terms that release 0.4 has committed") {
-    const wire::WatchdogIsOpen device{.timeout = 4s, .identity = "wdat_wdt", .reset_time = 1s};
-    const Watchdog open{WatchdogKind::hardware, Trusted::yes, 17s};
-    const Watchdog old{WatchdogKind::hardware, Trusted::yes, 9s};
-    CHECK(terms_for_vms(open, device, old, RunningVms::some) == old);
-    CHECK(terms_for_vms(open, device, old, RunningVms::unknown) == old);
-    CHECK(terms_for_vms(open, device, old, RunningVms::none) == open);
-    for (const Watchdog& other : {open, Watchdog{WatchdogKind::hardware, Trusted::yes, 7s},
-                                  Watchdog{WatchdogKind::hardware, Trusted::no, 9s}})
-        CHECK(terms_for_vms(open, device, other, RunningVms::some) == open);
-}
-
 TEST_CASE("watchdog drivers: IPMI is fit where its action stops the machine") {
     for (const char* action : {"reset", "power_cycle", "power_off"})
         CHECK(why_unfit("IPMI", 0, action).empty());

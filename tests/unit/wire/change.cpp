@@ -75,15 +75,8 @@ TEST_CASE("a change is the same on both sides") {
          R"({"kind":"storm-guard","limit":2,"window_ns":600000000000})"},
         {"a word that is taken back", WithdrawWordChange{"n3", "alice"},
          R"({"kind":"withdraw-word","node":"n3","person":"alice"})"},
-        {"a VM to be guarded",
-         VmGuardChange{"web", 10, "front", {"n1", "n2"}, OnIsolation::keep_running, {5, 2h},
-                       {"192.0.2.80"}},
-         R"({"group":"front","kind":"vm-guard","nodes":["n1","n2"],"on_isolation":"keep-running",)"
-         R"("priority":10,"probes":["192.0.2.80"],"restarts":5,"vm":"web",)"
-         R"("window_ns":7200000000000})"},
-        {"one of which nothing more is said", VmGuardChange{.vm = "web"},
-         R"({"group":"","kind":"vm-guard","nodes":[],"on_isolation":"auto","priority":0,)"
-         R"("probes":[],"restarts":3,"vm":"web","window_ns":3600000000000})"},
+        {"a VM to be guarded", VmGuardChange{.vm = "web"},
+         R"({"kind":"vm-guard","options":{},"vm":"web"})"},
         {"a patch", VmGuardChange{.vm = "web", .patch = std::map<std::string, std::string>{
                                                    {"group", ""}, {"priority", "7"}}},
          R"({"kind":"vm-guard","options":{"group":"","priority":"7"},"vm":"web"})"},
@@ -94,11 +87,10 @@ TEST_CASE("a change is the same on both sides") {
          VmTargetChange{.vm = "Windows 10", .node = "n2", .is_live_only = true},
          R"({"kind":"vm-want","live_only":true,"node":"n2","running":true,"vm":"Windows 10"})"},
         {"options alone",
-         VmGuardChange{.vm = "web", .on_shutdown = OnShutdown::stay_off, .migration_timeout = 0s,
-                       .keeps_definition = true},
-         R"({"group":"","keeps_definition":true,"kind":"vm-guard","migration_timeout_ns":0,)"
-         R"("nodes":[],"on_isolation":"auto","on_shutdown":"stay-off","priority":0,)"
-         R"("probes":[],"restarts":3,"vm":"web","window_ns":3600000000000})"},
+         VmGuardChange{.vm = "web", .keeps_definition = true, .patch = {{"group", "a"}},
+                       .seen_definition = "0f"},
+         R"({"keeps_definition":true,"kind":"vm-guard","options":{"group":"a"},)"
+         R"("seen_definition":"0f","vm":"web"})"},
         {"power-on", PowerOnChange{"n4", "alice"},
          R"({"kind":"power-on","node":"n4","person":"alice"})"},
         {"notify-target", NotifyTarget{"mail", "{}"},
