@@ -15,6 +15,8 @@ import sys
 from collections.abc import Iterator
 from pathlib import Path
 
+import generated
+
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parents[1]
 RULES = ROOT / "dashboards" / "prometheus"
@@ -73,9 +75,10 @@ def metrics(text: str) -> set[str]:
 
 def metric_faults() -> Iterator[str]:
     documented = metrics((ROOT / "docs/reference/metrics.md").read_text())
-    for file in (*RULES.glob("*.yml"), *(ROOT / "dashboards" / "grafana").glob("*.json")):
-        for name in sorted(metrics(file.read_text()) - documented):
-            yield f"{file.name} asks for {name}, which is not in docs/reference/metrics.md"
+    rules = {file.name: file.read_text() for file in RULES.glob("*.yml")}
+    for source, text in (rules | generated.dashboards()).items():
+        for name in sorted(metrics(text) - documented):
+            yield f"{source} asks for {name}, which is not in docs/reference/metrics.md"
     for name in sorted(documented ^ metrics((HERE / "samples.txt").read_text())):
         yield f"{name} is in only one of docs/reference/metrics.md and samples.txt"
 

@@ -18,12 +18,12 @@ import sys
 import time
 from collections.abc import Iterator
 from dataclasses import dataclass
-from pathlib import Path
 from urllib.error import HTTPError
 from urllib.parse import urlencode
 from urllib.request import urlopen
 
-FOLDER = Path(__file__).resolve().parents[2] / "dashboards" / "grafana"
+import generated
+
 BUILT_IN = {"__rate_interval": "1m", "__interval": "2s", "__range": "15m"}
 LOOK_BACK_S, STEP_S = 900, 2
 
@@ -94,13 +94,13 @@ def count(result: list[dict]) -> int:
 
 
 def ask_all(url: str, everything: bool = False) -> Iterator[Row]:
-    for file in sorted(FOLDER.glob("*.json")):
-        dashboard = json.loads(file.read_text())
+    for name, text in generated.dashboards().items():
+        dashboard = json.loads(text)
         variables = values(url, dashboard)
         for panel in dashboard["panels"]:
             quiet = "noValue" in panel["fieldConfig"]["defaults"] and not everything
             for target in panel["targets"]:
-                row = (file.stem, panel["title"], target["legendFormat"])
+                row = (name, panel["title"], target["legendFormat"])
                 try:
                     found = count(answer(url, target, variables, time.time()))
                     yield Row(*row, found, quiet or target["refId"] == "empty_row")

@@ -14,6 +14,8 @@ import sys
 import tempfile
 from pathlib import Path
 
+import generated
+
 HERE = Path(__file__).resolve().parent
 TSC = "--noEmit --strict --skipLibCheck --lib es2022 --module preserve --typeRoots none"
 # Each replaces a text of paths.json.
@@ -43,7 +45,7 @@ def type_errors(dashboards: dict[str, str]) -> list[str]:
 
 
 def main() -> int:
-    real = {file.name: file.read_text() for file in HERE.glob("../../dashboards/grafana/*.json")}
+    real = {f"{name}.json": text for name, text in generated.dashboards().items()}
     planted = {name: real["paths.json"].replace(*change, 1) for name, change in PLANTED.items()}
     errors = type_errors(real | planted)
     faults = [error for error in errors if not error.startswith(tuple(planted))]

@@ -15,6 +15,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 import expressions
+import generated
 
 HERE = Path(__file__).resolve().parent
 # Four scrapes, as in Grafana; the tests scrape each second.
@@ -42,7 +43,7 @@ def texts(fields: dict[str, Field]) -> dict[str, set[str]]:
 
 
 def dashboard(name: str) -> dict:
-    return json.loads((expressions.FOLDER / f"{name}.json").read_text())
+    return json.loads(generated.dashboards()[name])
 
 
 def legend(form: str, labels: dict[str, str]) -> str:

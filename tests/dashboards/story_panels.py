@@ -8,6 +8,7 @@ import time
 from collections.abc import Callable
 
 import expressions
+import generated
 import monitoring
 from check import eventually, expect
 from laboratory import Lab
@@ -28,10 +29,10 @@ def await_figure(grafana: Grafana, title: str, text: str, colour: str) -> None:
 
 
 def every_panel_is_displayed(grafana: Grafana) -> None:
-    for file in expressions.FOLDER.glob("*.json"):
-        for panel in dashboard(file.stem)["panels"]:
-            shown = texts(grafana.series(file.stem, panel["title"]))
-            what = f"{file.stem}, {panel['title']}: {shown}"
+    for board in generated.dashboards():
+        for panel in dashboard(board)["panels"]:
+            shown = texts(grafana.series(board, panel["title"]))
+            what = f"{board}, {panel['title']}: {shown}"
             empty = panel["fieldConfig"]["defaults"].get("noValue")
             expect(not any(name.startswith(("Value", "__")) for name in shown), f"unnamed: {what}")
             if panel["type"] == "table":

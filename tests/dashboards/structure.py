@@ -7,9 +7,9 @@ import json
 import sys
 from collections.abc import Iterator
 from itertools import combinations
-from pathlib import Path
 
-FOLDER = Path(__file__).resolve().parents[2] / "dashboards" / "grafana"
+import generated
+
 SOURCE = {"type": "prometheus", "uid": "${datasource}"}
 
 
@@ -57,11 +57,11 @@ def faults(name: str, dashboard: dict) -> Iterator[str]:
 
 
 def main() -> int:
-    files = sorted(FOLDER.glob("*.json"))
-    found = [f"{file.name}: {fault}"
-             for file in files for fault in faults(file.stem, json.loads(file.read_text()))]
-    print("\n".join(found) or f"{len(files)} dashboards are sound")
-    return 1 if found or not files else 0
+    texts = generated.dashboards()
+    found = [f"{name}.json: {fault}"
+             for name, text in texts.items() for fault in faults(name, json.loads(text))]
+    print("\n".join(found) or f"{len(texts)} dashboards are sound")
+    return 1 if found or not texts else 0
 
 
 if __name__ == "__main__":
