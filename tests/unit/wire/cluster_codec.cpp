@@ -119,13 +119,17 @@ TEST_CASE("cluster codec: times of a state that nobody could wait by are none") 
 
 TEST_CASE("cluster codec: states there and back") {
     for (const ClusterState& state :
-         {ClusterState{}, cluster_of(3).state, full_state(), newest_state(), state_of_level_3()}) {
+         {ClusterState{}, full_state(), newest_state(), state_of_level_3()}) {
         const Bytes bytes = wire::encode(state);
         const auto again = wire::decode_state(bytes);
         REQUIRE(again.has_value());
         CHECK(*again == state);
     }
-    try_truncations(wire::encode(cluster_of(3).state), wire::decode_state);
+    for (Level level = 0; level <= supported_level; ++level) {
+        const ClusterState state = cluster_of(3, level).state;
+        CHECK(wire::decode_state(wire::encode(state)) == state);
+        try_truncations(wire::encode(state), wire::decode_state);
+    }
 }
 
 TEST_CASE("cluster codec: what is longer, or out of its words, has no form") {

@@ -127,6 +127,15 @@ TEST_CASE("cluster rules: timings keep their relations") {
         cluster_of(3));
 }
 
+TEST_CASE("cluster rules: a large cluster needs a longer lease, since its grants take turns") {
+    Told told = cluster_of(64);
+    Timing hasty = told.state.timing;
+    hasty.lease = 49 * hasty.beat_interval;
+    CHECK(told.tell(TimingSet{hasty}) == Refusal::invalid_state);
+    hasty.lease += hasty.beat_interval;
+    told.accept(TimingSet{hasty});
+}
+
 TEST_CASE("cluster rules: invitations") {
     const auto with = [](auto change) { return Invited{changed(newcomer(4), change)}; };
     const std::string longest(address_bytes_max, '1');
@@ -187,7 +196,7 @@ TEST_CASE("cluster rules: on a link two nodes may call their interfaces alike") 
     }
 }
 
-TEST_CASE("cluster rules: an invitation that nobody has used is made anew, and the first is void") {
+TEST_CASE("cluster rules: an invitation that nobody has used is replaced by a new one") {
     Told told = cluster_of(3);
     told.accept(Invited{newcomer(4)});
     const auto again = [](auto change) {
@@ -216,14 +225,14 @@ TEST_CASE("cluster rules: an invitation that nobody has used is made anew, and t
 }
 
 TEST_CASE("cluster rules: so many members and no more, and no id comes back") {
-    Told told = cluster_of(static_cast<int>(limits_at(0).members));
-    CHECK(told.tell(Invited{newcomer(33)}) == Refusal::no_room);
-    told.accept(Removed{id(32), key(200)});
-    CHECK(told.tell(Invited{newcomer(32)}) == Refusal::id_taken);
-    told.accept(Invited{called(33, "n32")});
-    CHECK(told.state.member("n32")->id == id(33));
+    Told told = cluster_of(64);
+    CHECK(told.tell(Invited{newcomer(65)}) == Refusal::no_room);
+    told.accept(Removed{id(64), key(200)});
+    CHECK(told.tell(Invited{newcomer(64)}) == Refusal::id_taken);
+    told.accept(Invited{called(65, "n64")});
+    CHECK(told.state.member("n64")->id == id(65));
 
-    told.accept(Removed{id(33), key(201)});
+    told.accept(Removed{id(65), key(201)});
     told.state.newest_id = MemberId(0xfffe);
     AgreedMember last = newcomer(100);
     last.id = MemberId(0xffff);

@@ -46,6 +46,7 @@ TEST_CASE("contradictions: a running order gives no receipt") {
     cluster.accept(DevicesConfirmed{id(3), "alice"});
     CHECK(says_on(cluster) == "being-fenced");
     cluster.accept(answer(cluster.told, 0, id(1)));
+    check_silence(cluster.told);
     CHECK(cluster.owned());
 }
 
@@ -59,36 +60,40 @@ TEST_CASE("contradictions: none below level 4, or about earlier settings") {
 }
 
 TEST_CASE("contradictions: an `on` counts after a change of the address, not of the login") {
-    ProofCluster cluster(plan({"bmc-n3"}));
-    cluster.accept(cluster.contradicted());
-    const ContradictionEnded early{id(3), "bmc-n3", cluster.told.state.index};
-    FenceDevice device = bmc(3);
-    device.timeout = 20s;
-    device.options.insert(device.options.begin(), FenceOption{"cipher", "3"});
-    device.secrets = "other";
-    cluster.accept(FenceDeviceSet{device});
-    CHECK(says_on(cluster) == "contradicted");
-    device.options = {{"ip", "192.0.2.113"}};
-    cluster.accept(FenceDeviceSet{device});
-    CHECK(cluster.tell(early) == "contradicted");
-    CHECK(says_on(cluster) == "accepted");
+    // Level 4 compares devices in another way.
+    for (const Level level : {Level{4}, supported_level}) {
+        ProofCluster cluster(plan({"bmc-n3"}), level);
+        cluster.accept(cluster.contradicted());
+        const ContradictionEnded early{id(3), "bmc-n3", cluster.told.state.index};
+        FenceDevice device = bmc(3);
+        device.timeout = 20s;
+        device.options.insert(device.options.begin(), FenceOption{"cipher", "3"});
+        device.secrets = "other";
+        cluster.accept(FenceDeviceSet{device});
+        CHECK(says_on(cluster) == "contradicted");
+        device.options = {{"ip", "192.0.2.113"}};
+        cluster.accept(FenceDeviceSet{device});
+        CHECK(cluster.tell(early) == "contradicted");
+        CHECK(says_on(cluster) == "accepted");
+    }
 }
 
 TEST_CASE("contradictions: another name is no repair") {
-    ProofCluster cluster(plan({"bmc-n3"}));
-    cluster.accept(cluster.contradicted());
     FenceDevice device = bmc(3);
     device.name = "ipmi-n3";
+    FenceDevice first_try = device;
     SUBCASE("at once") {}
-    SUBCASE("after a mistyped address") {
-        FenceDevice mistyped = device;
-        mistyped.options = {{"ip", "192.0.2.113"}};
-        cluster.accept(FenceDeviceSet{mistyped});
+    SUBCASE("after a mistyped address") { first_try.options = {{"ip", "192.0.2.113"}}; }
+    // Level 4 remembers no contradiction of a dropped device.
+    for (const Level level : {Level{4}, supported_level}) {
+        ProofCluster cluster(plan({"bmc-n3"}), level);
+        cluster.accept(cluster.contradicted());
+        if (first_try != device) cluster.accept(FenceDeviceSet{first_try});
+        cluster.accept(FenceDeviceSet{device});
+        cluster.accept(FencePlanSet{id(3), plan({"ipmi-n3"})});
+        cluster.accept(FenceDeviceDropped{"bmc-n3"});
+        CHECK(cluster.tell(wish()) == "contradicted");
     }
-    cluster.accept(FenceDeviceSet{device});
-    cluster.accept(FencePlanSet{id(3), plan({"ipmi-n3"})});
-    cluster.accept(FenceDeviceDropped{"bmc-n3"});
-    CHECK(cluster.tell(wish()) == "contradicted");
 }
 
 TEST_CASE("contradictions: an identity counts only if the boards differ") {

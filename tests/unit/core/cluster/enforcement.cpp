@@ -10,8 +10,7 @@ namespace {
 
 /// Member 3 owns vm1, which `san` covers.
 struct Disarmed : VmsTold {
-    explicit Disarmed(Level level = 3) {
-        told.accept(LevelSet{level, "0"});
+    explicit Disarmed(Level level = supported_level) : VmsTold(3, level) {
         FenceDevice san = *told.state.device("san");
         san.covers = {"nfs:san"};
         told.accept(FenceDeviceSet{san});
@@ -70,6 +69,7 @@ TEST_CASE("enforcement: without it neither the watchdog nor a cut frees a VM") {
     CHECK(cluster.owned());
     cluster.accept(begin(cluster.told, 1, {id(1)}));
     cluster.accept(answer(cluster.told, 0, id(1)));
+    check_silence(cluster.told);
     CHECK_FALSE(cluster.owned());
 }
 
@@ -83,7 +83,9 @@ TEST_CASE("enforcement: a disarmed cluster places a released VM, and recovers no
     cluster.accept(IncarnationBegun{id(2), Incarnation(6), 60U});
     CHECK(cluster.told.state.member(id(2))->enforcement == Enforcement::on);
     CHECK(cluster.tell(given(1, 1, 3)) == "not-armed");
+}
 
+TEST_CASE("level 2: a disarmed cluster places no VM") {
     Disarmed older(2);
     older.accept(released(1, 3));
     CHECK(older.tell(given(1, 1, 2)) == "not-armed");

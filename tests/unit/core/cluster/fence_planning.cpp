@@ -1,7 +1,7 @@
 // What the coordinator does next about a condemned member: levels in order, takeovers, pauses.
 #include "heartbeat/core/cluster/fence_planning.hpp"
 
-#include "tests/unit/core/cluster/fence_states.hpp"
+#include "tests/unit/core/cluster/vm_states.hpp"
 
 #include <doctest/doctest.h>
 
@@ -28,8 +28,16 @@ std::string next(const Told& told, const FenceExecutors& fit, const FenceWaits& 
     return text;
 }
 
+/// Member 3 owns a VM, so the cluster needs a receipt for it.
+Told with_owner() {
+    VmsTold guests(4);
+    guests.accept(guarded(1));
+    guests.accept(given(1, 3));
+    return guests.told;
+}
+
 Told planned(std::initializer_list<const char*> levels) {
-    Told told = fenced_cluster(4);
+    Told told = with_owner();
     told.accept(FencePlanSet{id(3), plan(levels)});
     condemn(told);
     return told;
@@ -58,13 +66,22 @@ TEST_CASE("fence planning: how it begins") {
     };
     for (const Row& row : rows) {
         CAPTURE(row.why);
-        Told told = fenced_cluster(4);
+        Told told = with_owner();
         FenceTopology made;
         for (const char* level : row.levels) made.levels.push_back(*parse_level(level));
         if (!row.levels.empty()) told.accept(FencePlanSet{id(3), made});
         condemn(told);
         CHECK(next(told, row.fit) == row.expect);
     }
+}
+
+TEST_CASE("fence planning: a node without VMs is switched off only on request") {
+    Told told = fenced_cluster();
+    told.accept(FencePlanSet{id(3), plan({"bmc-n3"})});
+    condemn(told);
+    CHECK(next(told, hands({1})) == "nothing");
+    told.accept(wish());
+    CHECK(next(told, hands({1})) == "level 0 by n1");
 }
 
 TEST_CASE("fence planning: a level that nobody who is there may run is passed over") {
@@ -75,7 +92,7 @@ TEST_CASE("fence planning: a level that nobody who is there may run is passed ov
 }
 
 TEST_CASE("fence planning: a delay counts from the condemnation, and only for the first attempt") {
-    Told told = fenced_cluster(4);
+    Told told = with_owner();
     FenceTopology made = plan({"bmc-n3"});
     made.delay = 5s;
     told.accept(FencePlanSet{id(3), made});
@@ -93,12 +110,9 @@ TEST_CASE("fence planning: what follows an attempt") {
         std::string expect;
     };
     const Row rows[] = {
-        {"it is under way", false, hands({1, 2}), {.begun = 64s}, "nothing"},
-        {"it failed: the next level at once, by another one",
-         true,
-         hands({1, 2}),
-         {},
-         "level 1 by n2"},
+        {"it is under way", false, hands({1, 2}), {.begun = fence_silence_limit - 1ns}, "nothing"},
+        {"slow: the next level beside it", false, hands({1, 2}), {.begun = 64s}, "level 1 by n1"},
+        {"it failed: the next level at once", true, hands({1, 2}), {}, "level 1 by n1"},
         {"who asks is lost: taken over", false, hands({2, 4}), {.begun = 1s}, "level 0 by n4"},
         {"no answer in the device's time and a little more",
          false,
@@ -127,7 +141,7 @@ TEST_CASE("fence planning: behind the last level the first again, after a pause"
     told.accept(begin(told, 1, {id(1)}));
     told.accept(answer(told, 0, id(1), FenceStatus::failed));
     CHECK(next(told, hands({1, 2}), {.ended = fence_pause_first - 1ns}) == "nothing");
-    CHECK(next(told, hands({1, 2}), {.ended = fence_pause_first}) == "level 0 by n1");
+    CHECK(next(told, hands({1, 2}), {.ended = fence_pause_first}) == "level 0 by n2");
 }
 
 TEST_CASE("fence planning: pauses grow, up to five minutes") {
@@ -143,8 +157,9 @@ TEST_CASE("fence planning: what has been proven, or is held, is left alone") {
     Told told = planned({"bmc-n3"});
     told.accept(begin(told, 0, {id(1)}));
     told.accept(answer(told, 0, id(1)));
+    check_silence(told);
     CHECK(next(told, hands({1, 2}), {.begun = 1h, .ended = 1h}) == "nothing");
-    Told held = fenced_cluster(4);
+    Told held = with_owner();
     held.accept(FencePlanSet{id(3), plan({"bmc-n3"})});
     condemn(held, 3, Hold::too_many);
     CHECK(next(held, hands({1, 2}), {.condemned = 1h}) == "nothing");
@@ -154,6 +169,7 @@ TEST_CASE("fence planning: a level whose device is done waits for the node's own
     Told told = planned({"bmc-n3+self"});
     told.accept(begin(told, 0, {id(1)}));
     told.accept(answer(told, 0, id(1)));
+    check_silence(told);
     CHECK(next(told, hands({1, 2}), {.begun = 1h}) == "nothing");
 }
 

@@ -84,14 +84,14 @@ TEST_CASE("fence rules: when an attempt is begun") {
     }
 }
 
-TEST_CASE("fence rules: attempts go on after the 65,535th, from level 3 on") {
+TEST_CASE("fence rules: attempts go on after the 65,535th, but not at level 2") {
     Told told = begun({"bmc-n3"});
     told.state.member(id(3))->condemnation->attempts = 0xffff;
     FenceBegun next = begin(told, 0, {id(1)});
-    for (const Level level : {Level{2}, Level{3}}) {
+    for (const Level level : {Level{2}, supported_level}) {
         told.state.level = level;
         next.number = next_attempt_number(condemnation(told), level);
-        CHECK(word(told.tell(next)) == (level == 3 ? "accepted" : "no-attempt"));
+        CHECK(word(told.tell(next)) == (level > 2 ? "accepted" : "no-attempt"));
     }
     CHECK(condemnation(told).attempts == 0x8000);
     CHECK(word(told.tell(next)) == "no-attempt");
@@ -107,17 +107,23 @@ TEST_CASE("fence rules: who a person wants off") {
         {"a node that is well", [](Told&, Condemned&) {}, "accepted"},
         {"also where the cluster observes: a person does not wait for it",
          [](Told& told, Condemned&) { told.accept(ArmedSet{Armed::no}); }, "accepted"},
-        {"who is worked on loses no power under the hands of somebody",
+        {"also in maintenance",
          [](Told& told, Condemned&) {
              told.accept(MaintenanceSet{id(3), Maintenance::on});
          },
-         "in-maintenance"},
+         "accepted"},
         {"the boot that was meant is over",
          [](Told& told, Condemned&) {
              told.accept(IncarnationBegun{id(3), Incarnation(5), 41U});
          },
          "old-incarnation"},
-        {"the cluster sees to it already", [](Told& told, Condemned&) { condemn(told); },
+        {"condemned, and no device was asked", [](Told& told, Condemned&) { condemn(told); },
+         "accepted"},
+        {"the cluster has asked a device already",
+         [](Told& told, Condemned&) {
+             condemn(told);
+             told.accept(begin(told, 0, {id(1)}));
+         },
          "condemned"},
         {"nothing could do it",
          [](Told& told, Condemned&) {
@@ -141,6 +147,13 @@ TEST_CASE("fence rules: who a person wants off") {
     }
 }
 
+TEST_CASE("level 0: a request does not replace a condemnation") {
+    Told told = fenced_cluster(3, 0);
+    told.accept(FencePlanSet{id(3), plan({"bmc-n3"})});
+    condemn(told);
+    CHECK(word(told.tell(wish())) == "condemned");
+}
+
 TEST_CASE("fence rules: a wish is no part of a storm, and needs more than a node without guests") {
     Told told = fenced_cluster();
     told.accept(FencePlanSet{id(3), plan({"bmc-n3"})});
@@ -152,6 +165,7 @@ TEST_CASE("fence rules: a wish is no part of a storm, and needs more than a node
     CHECK(told.state.fences.empty());
     CHECK(word(told.tell(Acquitted{id(3), condemnation(told).index})) == "being-fenced");
     told.accept(answer(told, 0, id(1)));
+    check_silence(told);
     CHECK(condemnation(told).receipt == Receipt::power_off);
     told.accept(IncarnationBegun{id(3), Incarnation(5), 41U});
     CHECK_MESSAGE(!std::as_const(told.state).member(id(3))->condemnation.has_value(),
@@ -211,7 +225,7 @@ TEST_CASE("fence rules: what a device's answer is worth") {
         {"another attempt has begun meanwhile",
          [](Told& told, FenceResultRecorded&) { told.accept(begin(told, 0, {id(2)})); },
          "no-attempt", Receipt::none},
-        {"it boots anew meanwhile",
+        {"it reboots meanwhile",
          [](Told& told, FenceResultRecorded&) {
              told.accept(IncarnationBegun{id(3), Incarnation(5), 50U});
          },
@@ -223,6 +237,8 @@ TEST_CASE("fence rules: what a device's answer is worth") {
         FenceResultRecorded said = answer(told, 0, id(1));
         row.change(told, said);
         CHECK(word(told.tell(said)) == row.outcome);
+        if (const auto before = told.state.member(id(3))->condemnation)
+            told.tell(PowerOffChecked{id(3), before->power_index, 1s});
         const auto& stands = told.state.member(id(3))->condemnation;
         CHECK(word(stands ? stands->receipt : Receipt::none) == word(row.receipt));
     }
@@ -238,9 +254,11 @@ TEST_CASE("fence rules: nobody speaks for the member that asked the device") {
 TEST_CASE("fence rules: all of a level must succeed") {
     Told told = begun({"pdu-a+pdu-b"}, 2);
     told.accept(answer(told, 1, id(1)));
+    check_silence(told);
     CHECK(condemnation(told).receipt == Receipt::none);
     CHECK(word(told.tell(answer(told, 1, id(1)))) == "already");
     told.accept(answer(told, 0, id(1)));
+    check_silence(told);
     CHECK(condemnation(told).receipt == Receipt::power_off);
     CHECK(word(told.tell(answer(told, 0, id(1), FenceStatus::failed))) == "already");
 }
@@ -261,6 +279,7 @@ TEST_CASE("fence rules: what is proven by what") {
         CAPTURE(row.why);
         Told told = begun({row.level}, row.devices);
         for (int task = 0; task < row.devices; ++task) told.accept(answer(told, task, id(1)));
+        if (row.receipt == Receipt::power_off) check_silence(told);
         CHECK(word(condemnation(told).receipt) == word(row.receipt));
     }
 }
@@ -351,38 +370,43 @@ TEST_CASE("fence rules: the fence rate limit") {
     }
     told.accept(begin(told, 0, {id(1)}));
     FenceBegun second = begin(told, 0, {id(1)}, 2);
-    struct Row {
-        const char* why;
-        std::int64_t wall_seconds;
-        std::string_view outcome;
+    const auto begin_after = [&](Duration age) {
+        second.last_fence_age = age;
+        return word(Told(told).tell(second));
     };
-    const Row rows[] = {
-        {"at once", 1010, "storm"},
-        {"a moment before it is over for certain, by clocks of whole seconds", 1010 + 300, "storm"},
-        {"a clock that was set back waits longer", 10, "storm"},
-        {"when it is over", 1010 + 301, "accepted"},
-    };
-    for (const Row& row : rows) {
-        CAPTURE(row.why);
-        Told then = told;
-        second.wall_seconds = row.wall_seconds;
-        CHECK(word(then.tell(second)) == row.outcome);
-    }
+    CHECK(begin_after(5min + 1ns) == "accepted");
+    CHECK(begin_after(5min) == "storm");
+    CHECK(begin_after(0s) == "storm");
+    FenceBegun third = begin(told, 0, {id(1)}, 4);
+    third.last_fence_age = 1s;
     SUBCASE("another attempt at the same node is no other node") {
         told.accept(answer(told, 0, id(1), FenceStatus::failed));
         told.accept(begin(told, 0, {id(5)}));
     }
     SUBCASE("a person has released it") {
-        second.wall_seconds = 1011;
         told.accept(HoldLifted{id(2), condemnation(told, 2).index});
         told.accept(second);
-        CHECK(word(told.tell(begin(told, 0, {id(1)}, 4))) == "storm");
+        CHECK(word(told.tell(third)) == "storm");
     }
     SUBCASE("more may be switched off where the cluster says so") {
-        second.wall_seconds = 1011;
         told.accept(FenceRateLimitSet{{.limit = 2, .window = 5min}});
         told.accept(second);
-        CHECK(word(told.tell(begin(told, 0, {id(1)}, 4))) == "storm");
+        CHECK(word(told.tell(third)) == "storm");
+    }
+}
+
+TEST_CASE("level 0: the fence rate limit counts whole seconds of the wall clock") {
+    Told told = fenced_cluster(5, 0);
+    told.accept(FenceDeviceSet{bmc(2)});
+    told.accept(FencePlanSet{id(2), plan({"bmc-n2"})});
+    told.accept(FencePlanSet{id(3), plan({"bmc-n3"})});
+    condemn(told, 2);
+    condemn(told, 3);
+    told.accept(begin(told, 0, {id(1)}));
+    FenceBegun second = begin(told, 0, {id(1)}, 2);
+    for (const std::int64_t wall_seconds : {10, 1010, 1310, 1311}) {
+        second.wall_seconds = wall_seconds;
+        CHECK(word(told.tell(second)) == (wall_seconds == 1311 ? "accepted" : "storm"));
     }
 }
 
@@ -391,18 +415,18 @@ TEST_CASE("fence rules: a hold keeps every device still, and ends by itself only
         const char* why;
         Hold hold;
         HoldLifted::Reason reason;
-        std::int64_t wall_seconds;
+        Duration last_fence_age;
         std::string_view outcome;
     };
     using Reason = HoldLifted::Reason;
     const Row rows[] = {
-        {"a person ends any", Hold::too_many, Reason::user, 0, "accepted"},
-        {"... of a storm too", Hold::storm, Reason::user, 0, "accepted"},
+        {"a person ends any", Hold::too_many, Reason::user, 0s, "accepted"},
+        {"... of a storm too", Hold::storm, Reason::user, 0s, "accepted"},
         {"time ends none of those that a person must look at", Hold::too_many, Reason::storm_over,
-         1 << 20, "storm"},
-        {"nor where a fate is shared", Hold::same_fate, Reason::storm_over, 1 << 20, "storm"},
-        {"a storm is not over", Hold::storm, Reason::storm_over, 1310, "storm"},
-        {"it is", Hold::storm, Reason::storm_over, 1311, "accepted"},
+         24h, "storm"},
+        {"nor where a fate is shared", Hold::same_fate, Reason::storm_over, 24h, "storm"},
+        {"a storm is not over", Hold::storm, Reason::storm_over, 5min, "storm"},
+        {"it is", Hold::storm, Reason::storm_over, 5min + 1ns, "accepted"},
     };
     for (const Row& row : rows) {
         CAPTURE(row.why);
@@ -414,8 +438,8 @@ TEST_CASE("fence rules: a hold keeps every device still, and ends by itself only
         told.accept(begin(told, 0, {id(1)}));
         condemn(told, 2, row.hold);
         CHECK(word(told.tell(begin(told, 0, {id(1)}, 2))) == "storm");
-        CHECK(word(told.tell(HoldLifted{id(2), condemnation(told, 2).index, row.reason,
-                                        row.wall_seconds})) == row.outcome);
+        CHECK(word(told.tell(HoldLifted{id(2), condemnation(told, 2).index, row.reason, 0,
+                                        row.last_fence_age})) == row.outcome);
     }
 }
 

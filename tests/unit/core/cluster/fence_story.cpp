@@ -1,7 +1,7 @@
 // What people are told of a fence under way.
 #include "heartbeat/core/cluster/fence_story.hpp"
 
-#include "tests/unit/core/cluster/fence_states.hpp"
+#include "tests/unit/core/cluster/vm_states.hpp"
 
 #include <doctest/doctest.h>
 
@@ -21,6 +21,10 @@ TEST_CASE("fence story: one sentence for each stage") {
         {"nothing is known to switch it off", {}, [](Told&) {}, "it has no fence device"},
         {"nothing but waiting", {"self"}, [](Told&) {}, "none of its fencing levels has a device"},
         {"condemned a moment ago", {"bmc-n3"}, [](Told&) {}, "fencing is about to start"},
+        {"it owns nothing",
+         {"bmc-n3"},
+         [](Told& describe_task) { describe_task.accept(released(1, 3)); },
+         "no fence device is run, because it owns no guarded VM (`inquest fence off n3` runs one)"},
         {"the cluster observes",
          {"bmc-n3"},
          [](Told& describe_task) { describe_task.accept(ArmedSet{Armed::no}); },
@@ -48,12 +52,13 @@ TEST_CASE("fence story: one sentence for each stage") {
          [](Told& describe_task) {
              describe_task.accept(begin(describe_task, 0, {id(1)}));
              describe_task.accept(answer(describe_task, 0, id(1)));
+             check_silence(describe_task);
          },
          ""},
     };
     for (const Row& row : rows) {
         CAPTURE(row.why);
-        Told describe_task = fenced_cluster();
+        Told describe_task = owned_by_n3().told;
         FenceTopology made;
         for (const char* level : row.levels) made.levels.push_back(*parse_level(level));
         if (!row.levels.empty()) describe_task.accept(FencePlanSet{id(3), made});
@@ -86,6 +91,7 @@ TEST_CASE("fence story: who has done it, and for whom") {
         describe_task.accept(begin(describe_task, 0, {id(2), id(1)}));
         describe_task.accept(answer(describe_task, 0, id(2)));
         describe_task.accept(answer(describe_task, 1, id(1)));
+        check_silence(describe_task);
         CHECK(switched_by(describe_task.state, member()) == "pdu-a (run by n2); pdu-b (run by n1)");
     }
     SUBCASE("a person was faster, and no device has") {

@@ -8,8 +8,7 @@ namespace inquest::test::handover_test {
 namespace {
 
 struct Moving : VmsTold {
-    Moving() {
-        told.accept(LevelSet{3, "0.4"});
+    explicit Moving(Level level = supported_level) : VmsTold(3, level) {
         accept(guarded(1));
         accept(given(1, 1));
         accept(VmTargetSet{uuid(1), TargetRole::running, id(2)});
@@ -32,7 +31,9 @@ struct Moving : VmsTold {
 };
 
 struct Shared : Moving {
-    Shared() { accept(step(1, HandoverStep::offer)); }
+    explicit Shared(Level level = supported_level) : Moving(level) {
+        accept(step(1, HandoverStep::offer));
+    }
 };
 
 TEST_CASE("hand-over: only the owner offers a VM, for the move that is under way") {
@@ -71,18 +72,17 @@ TEST_CASE("hand-over: the co-owner inherits the VM, so a third node needs a proo
     CHECK(cluster.tell(cluster.step(2, HandoverStep::release)) == "not-owner");
 }
 
-TEST_CASE("hand-over: from level 4 on, the heir of a lost source is marked for --after") {
-    for (const bool is_level_4 : {false, true}) {
+TEST_CASE("hand-over: the heir of a lost source is marked for --after, but not at level 3") {
+    for (const Level level : {Level{3}, supported_level}) {
         for (const bool is_lost : {false, true}) {
-            Shared cluster;
-            if (is_level_4) cluster.told.state.level = 4;
+            Shared cluster(level);
             set_service_options(cluster.told.state.vms.list.front().settings, {.after = {uuid(2)}});
             if (is_lost)
                 cluster.accept(IncarnationBegun{id(1), Incarnation(5), 4711});
             else
                 cluster.accept(released(1, 1));
             cluster.check_sole_owner(2);
-            CHECK((cluster.vm(1).failed_targets == std::vector{id(2)}) == (is_level_4 && is_lost));
+            CHECK((cluster.vm(1).failed_targets == std::vector{id(2)}) == (level > 3 && is_lost));
         }
     }
 }

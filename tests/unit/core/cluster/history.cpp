@@ -34,12 +34,19 @@ TEST_CASE("cluster rules: a request is carried out once, and its outcome stays k
 TEST_CASE("cluster rules: of the requests, the newest are remembered") {
     Told told = cluster_of(1);
     for (std::uint64_t request = 1; request <= requests_max + 1; ++request) {
-        told.tell(entry(ArmedSet{Armed::no}, request));
+        ClusterEntry said = entry(ArmedSet{Armed::no}, request);
+        said.asked_after = told.state.index;
+        told.tell(said);
     }
     CHECK(told.state.requests.size() == requests_max);
     CHECK(told.state.request(RequestId(1)) == nullptr);
     CHECK(told.state.request(RequestId(2)) != nullptr);
     CHECK(told.state.request(RequestId(requests_max + 1)) != nullptr);
+
+    const ClusterEntry late_copy = entry(ArmedSet{Armed::yes}, 1);
+    CHECK(told.tell(late_copy) == Refusal::too_old);
+    told.state.level = 2;
+    CHECK_MESSAGE(told.tell(late_copy) == Refusal::none, "level 2 applies it again");
 }
 
 TEST_CASE("cluster rules: the hash tells histories apart, whatever they made of the state") {

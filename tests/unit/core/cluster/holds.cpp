@@ -1,4 +1,4 @@
-// What keeps a condemned node from being fenced: holds and maintenance, by the rules of level 3.
+// What keeps a condemned node from being fenced: holds and maintenance.
 #include "heartbeat/core/cluster/fence_planning.hpp"
 #include "heartbeat/core/cluster/fence_story.hpp"
 #include "heartbeat/placement/plans.hpp"
@@ -10,8 +10,7 @@ namespace inquest::test::holds_test {
 namespace {
 
 struct Owner : VmsTold {
-    explicit Owner(Level level = 3) {
-        told.accept(LevelSet{level, "0"});
+    explicit Owner(Level level = supported_level) : VmsTold(3, level) {
         told.accept(FencePlanSet{id(3), plan({"san", "bmc-n3"})});
         accept(guarded(1));
         accept(given(1, 3));
@@ -57,7 +56,7 @@ TEST_CASE("holds: only the level that reports the node off passes, and it is not
 
 TEST_CASE("holds: a level does not wait for a reset that cannot count") {
     for (const Trusted trusted : {Trusted::yes, Trusted::no}) {
-        Told told = fenced_cluster();
+        Told told = owned_by_n3().told;
         told.accept(FencePlanSet{id(3), plan({"pdu-a+self", "bmc-n3"})});
         told.accept(SelfFencingSet{id(3),
                                    Incarnation(4),
@@ -66,6 +65,7 @@ TEST_CASE("holds: a level does not wait for a reset that cannot count") {
         condemn(told);
         told.accept(begin(told, 0, {id(1)}));
         told.accept(answer(told, 0, id(1)));
+        check_silence(told);
         FenceExecutors hands;
         hands.push_back(id(1));
         const AgreedMember& n3 = *told.state.member(id(3));
@@ -122,12 +122,14 @@ TEST_CASE("holds: maintenance spares an owner only if a person left its VMs ther
     CHECK(Owner().tell(word) == "no-condemnation");
     keeping.accept(word);
     CHECK_FALSE(keeping.owned());
+}
 
+TEST_CASE("level 2: maintenance spares every node, and that outlasts the upgrade") {
     Owner upgraded(2);
     upgraded.accept(MaintenanceSet{id(3), Maintenance::on});
     CHECK(upgraded.tell_silence() == "in-maintenance");
     CHECK(upgraded.tell(wish()) == "in-maintenance");
-    upgraded.accept(LevelSet{3, "0"});
+    raise_level(upgraded.told);
     CHECK(upgraded.tell_silence() == "in-maintenance");
     CHECK(upgraded.tell(wish()) == "accepted");
 }

@@ -1,5 +1,4 @@
-// The level of the rules: entries of before keep the old rule, and what came with a level is
-// refused below it.
+// Stored entries keep the rules of their level, and a level refuses the entries of later ones.
 #include "heartbeat/core/settings/digest.hpp"
 #include "tests/unit/core/cluster/vm_states.hpp"
 
@@ -42,12 +41,14 @@ FenceDevice san_that_covers(std::vector<std::string> storages) {
 }  // namespace
 
 TEST_CASE("levels: what came with a level is refused below it") {
-    VmsTold guests;
+    VmsTold guests(3, 0);
     VmSettings with_disk = vm_settings();
     with_disk.disks = {{1, 2, false}};
     CHECK(guests.tell(guarded(1, with_disk)) == "old-level");
     CHECK(guests.tell(IncarnationBegun{id(2), Incarnation(5), 50, MachineId(9)}) == "old-level");
     CHECK(guests.tell(FenceDeviceSet{san_that_covers({"rbd:vms"})}) == "old-level");
+    CHECK(guests.tell(AddressSet{id(2), {path_id(0), "192.0.2.22"}}) == "old-level");
+    CHECK(guests.tell(Condemned{.member = id(3), .cause = Cause::no_lease}) == "old-level");
     guests.accept(LevelSet{1, "0.2"});
     CHECK(guests.tell(LevelSet{1, "0.2"}) == "old-level");
     CHECK(guests.tell(LevelSet{supported_level + 1, "9"}) == "old-level");
@@ -56,19 +57,8 @@ TEST_CASE("levels: what came with a level is refused below it") {
     CHECK(guests.tell(FenceDeviceSet{san_that_covers({"rbd:vms"})}) == "accepted");
 }
 
-TEST_CASE("levels: a cluster has 32 members at level 1, and 64 at level 2") {
-    Told told = cluster_of(32);
-    told.accept(LevelSet{1, "0.2"});
-    CHECK(told.tell(Invited{newcomer(33)}) == EntryRefusal::no_room);
-    told.accept(LevelSet{2, "0.3"});
-    for (int number = 33; number <= 64; ++number) told.accept(Invited{newcomer(number)});
-    CHECK(told.tell(Invited{newcomer(65)}) == EntryRefusal::no_room);
-
-    Timing hasty = told.state.timing;
-    hasty.lease = 49 * hasty.beat_interval;
-    CHECK_MESSAGE(told.tell(TimingSet{hasty}) == EntryRefusal::invalid_state, "grants take turns");
-    hasty.lease += hasty.beat_interval;
-    told.accept(TimingSet{hasty});
+TEST_CASE("level 1: a cluster has 32 members") {
+    CHECK(cluster_of(32, 1).tell(Invited{newcomer(33)}) == EntryRefusal::no_room);
 }
 
 TEST_CASE("levels: an entry that lists more than 32 members is of level 2") {
@@ -79,11 +69,9 @@ TEST_CASE("levels: an entry that lists more than 32 members is of level 2") {
     CHECK(level_of(entry(guarded(1, settings))) == 2);
 }
 
-TEST_CASE("levels: a member's address changes from level 1 on, and never to another member's") {
+TEST_CASE("addresses: a member's address changes, but never to another member's") {
     VmsTold guests;
     const AddressSet moved{id(2), {path_id(0), "192.0.2.22"}};
-    CHECK(guests.tell(moved) == "old-level");
-    raise_level(guests.told);
     guests.accept(moved);
     CHECK(guests.tell(AddressSet{id(2), {path_id(0), "192.0.2.3"}}) != "accepted");
     CHECK(guests.tell(AddressSet{id(2), {path_id(5), "203.0.113.2"}}) != "accepted");
@@ -91,23 +79,19 @@ TEST_CASE("levels: a member's address changes from level 1 on, and never to anot
           std::vector{moved.address, newcomer(2).addresses[1]});
 }
 
-TEST_CASE("levels: only an owner is condemned for its lease, from level 1 on") {
+TEST_CASE("leases: only an owner is condemned for its lease") {
     VmsTold guests;
     Condemned deaf{.member = id(3), .incarnation = Incarnation(4), .silence = 40s};
     deaf.cause = Cause::no_lease;
     for (const int witness : {1, 2}) deaf.testifiers.push_back(id(witness));
-    CHECK(guests.tell(deaf) == "old-level");
-    raise_level(guests.told);
     CHECK(guests.tell(deaf) == "not-owner");
     run_on(guests, 1, {"rbd:vms"});
     guests.accept(deaf);
     CHECK_MESSAGE(guests.owned(), "time alone frees nothing");
 }
 
-TEST_CASE("levels: a storage cut of before frees every VM of the node, as it did then") {
-    VmsTold guests;
-    guests.accept(guarded(1));
-    guests.accept(given(1, 3));
+TEST_CASE("level 0: a storage cut frees every VM of the node, also after an upgrade") {
+    VmsTold guests = owned_by_n3(0);
     cut_off(guests);
     CHECK(word(condemnation(guests.told).receipt) == "storage_cut");
     CHECK_FALSE(guests.owned(1));
@@ -115,19 +99,20 @@ TEST_CASE("levels: a storage cut of before frees every VM of the node, as it did
     CHECK_FALSE(guests.owned(1));
 }
 
-TEST_CASE("levels: a node that has fenced itself is acquitted after a device's answer, from 1 on") {
-    VmsTold guests;
-    cut_off(guests, {"bmc-n3+self"});
-    const Acquitted heard{id(3), condemnation(guests.told).index};
-    guests.accept(SelfFenceElapsed{id(3), heard.condemnation, 10min});
-    CHECK(guests.tell(heard) == "being-fenced");
-    raise_level(guests.told);
-    CHECK(guests.tell(heard) == "accepted");
+TEST_CASE("acquittals: a node that has fenced itself waits only for the device's answer") {
+    const auto acquit_at = [](Level level) {
+        VmsTold guests(3, level);
+        cut_off(guests, {"bmc-n3+self"});
+        const Acquitted heard{id(3), condemnation(guests.told).index};
+        guests.accept(SelfFenceElapsed{id(3), heard.condemnation, 10min});
+        return guests.tell(heard);
+    };
+    CHECK(acquit_at(supported_level) == "accepted");
+    CHECK_MESSAGE(acquit_at(0) == "being-fenced", "level 0 keeps its rule");
 }
 
-TEST_CASE("levels: a node that has fenced itself stays condemned while a device is at work") {
+TEST_CASE("acquittals: a node that has fenced itself stays condemned while a device is at work") {
     VmsTold guests;
-    raise_level(guests.told);
     guests.told.accept(FencePlanSet{id(3), plan({"bmc-n3+self"})});
     condemn(guests.told);
     guests.told.accept(begin(guests.told, 0, {id(1)}));
@@ -152,7 +137,6 @@ TEST_CASE("storage cuts: free the VMs alone whose every written disk lies on wha
     for (const Row& row : rows) {
         CAPTURE(row.why);
         VmsTold guests;
-        raise_level(guests.told);
         guests.told.accept(FenceDeviceSet{san_that_covers({"rbd:ssd", "rbd:vms"})});
         run_on(guests, 1, row.storages);
         run_on(guests, 2, {"rbd:vms"});
@@ -174,7 +158,6 @@ TEST_CASE("storage cuts: a plug that lists addresses must list all of the node's
     for (const auto& row : rows) {
         CAPTURE(row.first);
         VmsTold guests;
-        raise_level(guests.told);
         FenceDevice device = san_that_covers({"rbd:vms"});
         device.plugs = {{id(3), row.first}};
         guests.told.accept(FenceDeviceSet{device});
@@ -186,7 +169,6 @@ TEST_CASE("storage cuts: a plug that lists addresses must list all of the node's
 
 TEST_CASE("storage cuts: free no VM that has gone on to other disks, also not on a person's word") {
     VmsTold guests;
-    raise_level(guests.told);
     guests.told.accept(FenceDeviceSet{san_that_covers({"rbd:vms"})});
     run_on(guests, 1, {"rbd:vms"});
     guests.accept(VmDrifted{uuid(1), id(3), Incarnation(4), 1, VmDrift::What::unreachable, "vda"});
@@ -197,7 +179,6 @@ TEST_CASE("storage cuts: free no VM that has gone on to other disks, also not on
 
 TEST_CASE("storage cuts: the next level follows while the node owns VMs that are not covered") {
     VmsTold guests;
-    raise_level(guests.told);
     guests.told.accept(FenceDeviceSet{san_that_covers({"rbd:vms"})});
     run_on(guests, 1, {"nfs:server:/vms"});
     run_on(guests, 2, {"rbd:vms"});
@@ -209,7 +190,7 @@ TEST_CASE("storage cuts: the next level follows while the node owns VMs that are
     SUBCASE("a device proves more") {
         guests.told.accept(begin(guests.told, 1, {id(2)}));
         guests.told.accept(answer(guests.told, 0, id(2)));
-        guests.told.accept(PowerOffChecked{id(3), condemnation(guests.told).power_index, 1s});
+        check_silence(guests.told);
         CHECK(word(condemnation(guests.told).receipt) == "power_off");
         CHECK_FALSE(guests.owned(1));
     }
@@ -244,7 +225,6 @@ TEST_CASE("machines: a newer boot proves something only on the same one") {
     for (const Row& row : rows) {
         CAPTURE(row.why);
         VmsTold guests;
-        raise_level(guests.told);
         if (row.before != 0)
             guests.accept(IncarnationBegun{id(3), Incarnation(4), 40, MachineId(row.before)});
         run_on(guests, 1, {"rbd:vms"});
@@ -256,7 +236,6 @@ TEST_CASE("machines: a newer boot proves something only on the same one") {
 
 TEST_CASE("machines: another one takes the name over when nothing is left on the old one") {
     VmsTold guests;
-    raise_level(guests.told);
     guests.accept(IncarnationBegun{id(3), Incarnation(4), 40, MachineId(7)});
     const IncarnationBegun moved{id(3), Incarnation(5), 50, MachineId(8)};
     run_on(guests, 1, {"rbd:vms"});
@@ -274,10 +253,10 @@ TEST_CASE("machines: another one takes the name over when nothing is left on the
     CHECK(guests.told.state.member(id(3))->machine == MachineId(8));
 }
 
-TEST_CASE("machines: from level 3 on a storage cut does not admit another one") {
+TEST_CASE("machines: a storage cut does not admit another one") {
     const IncarnationBegun moved{id(3), Incarnation(5), 50, MachineId(8)};
     const auto cut_at = [](VmsTold& guests, Level level) {
-        guests.accept(LevelSet{level, "0.4"});
+        guests = VmsTold(3, level);
         guests.accept(IncarnationBegun{id(3), Incarnation(4), 40, MachineId(7)});
         guests.accept(FenceDeviceSet{san_that_covers({"rbd:vms"})});
         run_on(guests, 1, {"rbd:vms"});
@@ -291,11 +270,11 @@ TEST_CASE("machines: from level 3 on a storage cut does not admit another one") 
         CHECK(guests.tell(moved) == "accepted");
     }
     SUBCASE("the same machine needs no confirmation") {
-        cut_at(guests, 3);
+        cut_at(guests, supported_level);
         CHECK(guests.tell(IncarnationBegun{id(3), Incarnation(5), 50, MachineId(7)}) == "accepted");
     }
     SUBCASE("another machine does") {
-        const ConfirmedOff confirmed = cut_at(guests, 3);
+        const ConfirmedOff confirmed = cut_at(guests, supported_level);
         CHECK(guests.tell(moved) == "other-machine");
         guests.accept(confirmed);
         CHECK(condemnation(guests.told).receipt == Receipt::storage_cut);
@@ -310,7 +289,6 @@ TEST_CASE("machines: from level 3 on a storage cut does not admit another one") 
 
 TEST_CASE("guarded VMs: one written disk belongs to one of them") {
     VmsTold guests;
-    raise_level(guests.told);
     const auto with = [](std::vector<AgreedDisk> disks) {
         VmSettings settings = vm_settings();
         settings.disks = std::move(disks);
@@ -352,7 +330,6 @@ std::string_view follow(VmsTold& guests, const VmRedefined& said) {
 
 TEST_CASE("guarded VMs: the definition follows the owner of this very epoch") {
     VmsTold guests;
-    raise_level(guests.told);
     run_on(guests, 1, {"rbd:vms"});
     run_on(guests, 2, {"rbd:vms"});
     VmRedefined said = as_it_runs(guests, "<domain>overlay</domain>");
@@ -378,7 +355,6 @@ TEST_CASE("guarded VMs: the definition follows the owner of this very epoch") {
 
 TEST_CASE("guarded VMs: one that others cannot follow starts there alone, or on a person's word") {
     VmsTold guests;
-    raise_level(guests.told);
     run_on(guests, 1, {"rbd:vms"});
     const VmDrifted drifted{uuid(1), id(3), Incarnation(4), 1, VmDrift::What::unreachable, "vda"};
     guests.accept(drifted);

@@ -1,4 +1,4 @@
-// The rules of level 3 for moves, for what uses a restart, and for names and options.
+// The rules for moves, for what uses a restart, and for names and options.
 #include "heartbeat/core/cluster/service_options.hpp"
 #include "heartbeat/core/cluster/vm_options.hpp"
 #include "heartbeat/core/cluster/vm_startup.hpp"
@@ -12,8 +12,7 @@ namespace {
 using What = VmFailure::What;
 
 struct Owned : VmsTold {
-    explicit Owned(Level level = 3) {
-        told.accept(LevelSet{level, "0.4"});
+    explicit Owned(Level level = supported_level) : VmsTold(3, level) {
         accept(guarded(1));
         accept(given(1, 1));
     }
@@ -46,15 +45,15 @@ TEST_CASE("moves: only the owner ends a move, since the target may hold the only
     CHECK(cluster.vm(1).failed_move->why == "n3 was lost");
 }
 
-TEST_CASE("moves: from level 3 on the target of a move is not removed") {
-    for (const Level level : {Level{2}, Level{3}}) {
+TEST_CASE("moves: the target of a move is not removed, but at level 2") {
+    for (const Level level : {Level{2}, supported_level}) {
         Owned cluster(level);
         cluster.accept(VmTargetSet{uuid(1), TargetRole::running, id(2)});
-        CHECK(cluster.tell(Removed{id(2), key(9)}) == (level == 3 ? "moving" : "accepted"));
+        CHECK(cluster.tell(Removed{id(2), key(9)}) == (level > 2 ? "moving" : "accepted"));
     }
 }
 
-TEST_CASE("moves: below level 3 a wish replaces a move at once") {
+TEST_CASE("level 2: a request replaces a move at once") {
     Owned cluster(2);
     cluster.accept(VmTargetSet{uuid(1), TargetRole::running, id(2)});
     cluster.accept(VmTargetSet{uuid(1), TargetRole::running, id(3)});
@@ -76,14 +75,16 @@ TEST_CASE("restarts: a missing thing and a person's action use none, and push no
     CHECK(cluster.vm(1).target_role == TargetRole::running);
     cluster.accept(failed(1, 1, 20, What::crashed));
     CHECK(has_given_up(cluster.vm(1)));
+}
 
+TEST_CASE("level 2: a shutdown uses a restart") {
     Owned old(2);
     old.accept(failed(1, 1, 1, What::shut_down));
     CHECK(recent_failures(old.vm(1)) == 1);
 }
 
-TEST_CASE("restarts: from level 4 on a stricter limit counts at the next failure") {
-    for (const Level level : {Level{3}, Level{4}}) {
+TEST_CASE("restarts: a stricter limit counts at the next failure, and at once at level 3") {
+    for (const Level level : {Level{3}, supported_level}) {
         for (const RestartLimit limit : {RestartLimit{0, 1h}, RestartLimit{3, 24h}}) {
             Owned cluster(level);
             for (const std::int64_t second : {1, 2, 9000, 9001})
@@ -100,8 +101,8 @@ TEST_CASE("restarts: from level 4 on a stricter limit counts at the next failure
     }
 }
 
-TEST_CASE("restarts: from level 4 on crashes and health checks keep their own records") {
-    Owned cluster(4);
+TEST_CASE("restarts: crashes and health checks keep their own records") {
+    Owned cluster;
     for (std::int64_t second = 1; second <= 20; ++second) {
         cluster.accept(failed(1, 1, second, What::unhealthy));
         cluster.accept(failed(1, 1, second, What::crashed));
@@ -109,16 +110,18 @@ TEST_CASE("restarts: from level 4 on crashes and health checks keep their own re
     }
     CHECK(recent_failures(cluster.vm(1)) == vm_failures_max);
     CHECK(cluster.vm(1).failures.size() == vm_failures_max + health_restarts_max);
+}
 
+TEST_CASE("level 3: a failed health check uses a restart") {
     Owned old(3);
     old.accept(failed(1, 1, 1, What::unhealthy));
     CHECK(recent_failures(old.vm(1)) == 1);
 }
 
-TEST_CASE("startup: a platform's order counts from level 4 on, unless an option overrides it") {
+TEST_CASE("startup: a platform's order counts, unless an option overrides it") {
     const VmStartupChanged change{uuid(1), {.order = 1, .up_seconds = 5}};
     CHECK(Owned(3).tell(change) == "old-level");
-    Owned cluster(4);
+    Owned cluster;
     cluster.accept(change);
     const GuardedVm& first = cluster.vm(1);
     GuardedVm second = first;
@@ -138,7 +141,7 @@ TEST_CASE("startup: a platform's order counts from level 4 on, unless an option 
 TEST_CASE("progress: it outlasts a migration, and no new start") {
     const VmProgressed report{uuid(1), id(1), Incarnation(4), 1, StartProgress{20, true}};
     CHECK(Owned(3).tell(report) == "old-level");
-    Owned cluster(4);
+    Owned cluster;
     cluster.accept(report);
     SUBCASE("a crash") {
         cluster.accept(failed(1, 1, 1, What::crashed));
@@ -183,17 +186,17 @@ TEST_CASE(
     CHECK(cluster.vm(1).target_role == TargetRole::stopped);
 }
 
-TEST_CASE("names: from level 3 on a VM can be renamed, and have 255 bytes") {
-    for (const Level level : {Level{2}, Level{3}}) {
+TEST_CASE("names: a VM can be renamed and have 255 bytes, but not at level 2") {
+    for (const Level level : {Level{2}, supported_level}) {
         Owned cluster(level);
         cluster.accept(guarded(2));
         VmGuarded renamed = guarded(1);
         renamed.name = "vm2";
         CHECK(cluster.tell(renamed) == "vm-name-taken");
         renamed.name = "Windows 10";
-        CHECK(cluster.tell(renamed) == (level == 3 ? "accepted" : "uuid-taken"));
+        CHECK(cluster.tell(renamed) == (level > 2 ? "accepted" : "uuid-taken"));
         renamed.name = std::string(255, 'y');
-        CHECK(cluster.tell(renamed) == (level == 3 ? "accepted" : "old-level"));
+        CHECK(cluster.tell(renamed) == (level > 2 ? "accepted" : "old-level"));
     }
 }
 

@@ -10,8 +10,7 @@ namespace {
 
 /// Member 3 owns vm1, which `san` covers, and vm2, which it does not.
 struct Cuttable : VmsTold {
-    explicit Cuttable(Level level = 3) {
-        told.accept(LevelSet{level, "0"});
+    explicit Cuttable(Level level = supported_level) : VmsTold(3, level) {
         FenceDevice san = *told.state.device("san");
         san.covers = {"nfs:san"};
         told.accept(FenceDeviceSet{san});
@@ -71,14 +70,14 @@ TEST_CASE("open orders: a cut that races an unfencing frees no VM") {
     CHECK_FALSE(cluster.owned(1));
 }
 
-TEST_CASE("open orders: an acquittal waits for an order that was abandoned") {
-    for (const Level level : {Level{2}, Level{3}}) {
+TEST_CASE("open orders: an acquittal waits for an order that was abandoned, but not at level 2") {
+    for (const Level level : {Level{2}, supported_level}) {
         Cuttable cluster(level);
         condemn(cluster.told);
         cluster.told.accept(begin(cluster.told, 1, {id(1)}));
         cluster.fail_bmc();
-        if (level == 3) CHECK(cluster.tell(cluster.acquittal(67s)) == "too-soon");
-        CHECK(cluster.tell(cluster.acquittal(level == 3 ? 68s : 0s)) == "accepted");
+        if (level > 2) CHECK(cluster.tell(cluster.acquittal(67s)) == "too-soon");
+        CHECK(cluster.tell(cluster.acquittal(level > 2 ? 68s : 0s)) == "accepted");
     }
 }
 

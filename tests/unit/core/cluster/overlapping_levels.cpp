@@ -17,10 +17,9 @@ struct Cluster : VmsTold {
     bool is_heard = false;
     bool is_hold_due = false;
 
-    explicit Cluster(const FenceTopology& levels, Level level = 3) {
+    explicit Cluster(const FenceTopology& levels) {
         executors.push_back(id(1));
         executors.push_back(id(2));
-        told.accept(LevelSet{level, "0"});
         FenceDevice san = *told.state.device("san");
         san.covers = {"nfs:san"};
         told.accept(FenceDeviceSet{san});
@@ -53,8 +52,8 @@ struct Cluster : VmsTold {
     void boot() { told.accept(IncarnationBegun{id(3), Incarnation(5), 50U}); }
 };
 
-Cluster condemned(std::initializer_list<const char*> levels, Level level = 3) {
-    Cluster cluster(plan(levels), level);
+Cluster condemned(std::initializer_list<const char*> levels) {
+    Cluster cluster(plan(levels));
     condemn(cluster.told);
     return cluster;
 }
@@ -97,11 +96,7 @@ TEST_CASE("overlapping levels: a failure opens no further level while the node i
     CHECK_FALSE(cluster.next());
 }
 
-TEST_CASE("overlapping levels: a cluster of 0.3 and a manual fence keep the order") {
-    Cluster old = condemned({"bmc-n3", "pdu-a"}, 2);
-    old.begin_level(0);
-    CHECK_FALSE(old.next(silence));
-
+TEST_CASE("overlapping levels: a manual fence keeps the order") {
     Cluster manual(plan({"bmc-n3", "pdu-a"}));
     manual.told.accept(wish());
     manual.begin_level(0);
@@ -114,8 +109,10 @@ TEST_CASE("overlapping levels: a part counts for its own attempt only") {
     cluster.report(first, 1);
     const auto second = cluster.begin_level(1, silence);
     cluster.report(second, 1);
+    check_silence(cluster.told);
     CHECK(cluster.receipt() == Receipt::none);
     cluster.report(second, 0);
+    check_silence(cluster.told);
     CHECK(cluster.receipt() == Receipt::power_off);
 }
 
@@ -124,6 +121,7 @@ TEST_CASE("overlapping levels: a cut after the power-off changes nothing") {
     const auto power = cluster.begin_level(0);
     const auto cut = cluster.begin_level(1, silence);
     cluster.report(power, 0);
+    check_silence(cluster.told);
     cluster.report(cut, 0);
     CHECK(cluster.receipt() == Receipt::power_off);
     CHECK(switched_by(cluster.told.state, cluster.target()) == "bmc-n3 (run by n1)");
@@ -143,6 +141,7 @@ TEST_CASE("overlapping levels: orders go on after the receipt") {
           "do not power it on yet, because bmc-n3 may still act");
     SUBCASE("a late power-off is recorded, and a new boot then waits for nothing") {
         cluster.report(power, 0);
+        check_silence(cluster.told);
         CHECK(cluster.receipt() == Receipt::power_off);
         cluster.boot();
         CHECK_FALSE(cluster.target().pending_fence);
@@ -177,6 +176,7 @@ TEST_CASE("overlapping levels: a node that is off stays outside the storm limit"
     cluster.is_hold_due = true;
     cluster.report(cluster.begin_level(0), 0);
     cluster.report(cluster.begin_level(2, silence), 0);
+    check_silence(cluster.told);
     CHECK(cluster.receipt() == Receipt::power_off);
     CHECK(cluster.told.state.fences.empty());
 }

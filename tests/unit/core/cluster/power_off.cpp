@@ -12,7 +12,7 @@ using Evidence = Contradiction::Evidence;
 
 struct Cluster : ProofCluster {
     explicit Cluster(const FenceTopology& levels, Cause cause = Cause::silence)
-        : ProofCluster(levels, 5) {
+        : ProofCluster(levels) {
         identify(2, 2);
         identify(3, 3);
         condemn(told);
@@ -57,6 +57,14 @@ TEST_CASE("power-off: it counts once the node is silent, and no later level over
     CHECK_FALSE(next_fence(cluster.told.state, cluster.target(), {executors}, {}));
     CHECK(cluster.check(1s) == "accepted");
     CHECK(cluster.receipt() == Receipt::power_off);
+}
+
+TEST_CASE("level 4: a power-off counts without a check") {
+    ProofCluster cluster(plan({"bmc-n3"}), 4);
+    condemn(cluster.told);
+    cluster.accept(begin(cluster.told, 0, {id(1)}));
+    cluster.accept(answer(cluster.told, 0, id(1)));
+    CHECK(condemnation(cluster.told).receipt == Receipt::power_off);
 }
 
 TEST_CASE("power-off: a node that stays heard contradicts the device, after the settling time") {
@@ -182,7 +190,7 @@ TEST_CASE("power-off: an early `off` frees the VMs that the same level has cut o
 }
 
 TEST_CASE("power-off: only a cut or a BMC with an identity of its own ends the wait") {
-    ProofCluster cluster(plan({"bmc-n3", "pdu-a", "pdu-a+san"}), 5);
+    ProofCluster cluster(plan({"bmc-n3", "pdu-a", "pdu-a+san"}));
     const auto ends_wait = [&](std::size_t level) {
         return may_end_wait(cluster.told.state, cluster.target(),
                             cluster.target().fence.levels[level]);
@@ -196,7 +204,7 @@ TEST_CASE("power-off: only a cut or a BMC with an identity of its own ends the w
 }
 
 TEST_CASE("former contradictions: they return with the outlet, until a person confirms") {
-    ProofCluster cluster(plan({"bmc-n3"}), 5);
+    ProofCluster cluster(plan({"bmc-n3"}));
     cluster.accept(cluster.contradicted());
     const auto take_out_and_back = [&] {
         cluster.accept(FencePlanSet{id(3), plan({"pdu-a"})});
@@ -230,7 +238,7 @@ TEST_CASE("former contradictions: they return with the outlet, until a person co
 }
 
 TEST_CASE("former contradictions: a later member inherits them, and an older one does not") {
-    ProofCluster cluster(plan({"bmc-n3"}), 5);
+    ProofCluster cluster(plan({"bmc-n3"}));
     cluster.accept(cluster.contradicted());
     condemn(cluster.told);
     cluster.accept(ConfirmedOff{id(3), condemnation(cluster.told).index, "alice"});

@@ -13,7 +13,6 @@ using Stage = PowerOn::Stage;
 VmsTold half_fenced(bool was_found_on = true) {
     VmsTold cluster;
     Told& told = cluster.told;
-    told.state.level = 3;
     told.accept(FencePlanSet{id(3), plan({"pdu-a+pdu-b"})});
     told.accept(RecoveryPolicySet{{.power_on = true}});
     cluster.accept(guarded(1));
@@ -29,6 +28,7 @@ VmsTold half_fenced(bool was_found_on = true) {
 VmsTold fenced(bool was_found_on = true) {
     VmsTold cluster = half_fenced(was_found_on);
     cluster.told.accept(answer(cluster.told, 1, id(1)));
+    check_silence(cluster.told);
     return cluster;
 }
 

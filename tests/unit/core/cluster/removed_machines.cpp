@@ -6,7 +6,7 @@
 namespace inquest::test::removed_machines_test {
 namespace {
 
-ProofCluster cut_and_removed(Level level = 4) {
+ProofCluster cut_and_removed(Level level = supported_level) {
     ProofCluster cluster(plan({"bmc-n3", "san"}), level);
     if (level >= 4) cluster.identify(3, 33);
     cluster.accept(PowerReported{id(3), Incarnation(4), bmc(3), true});

@@ -1,4 +1,4 @@
-// The rules of level 5 for hibernated VMs, and for claims.
+// The rules for hibernated VMs, and for claims.
 #include "heartbeat/core/cluster/saved_memory.hpp"
 
 #include "tests/unit/core/cluster/vm_states.hpp"
@@ -12,8 +12,7 @@ using What = VmFailure::What;
 
 /// n3 owns vm1, and has saved its memory.
 struct Hibernated : VmsTold {
-    explicit Hibernated(Level level = 5) {
-        told.accept(LevelSet{level, "0.6"});
+    explicit Hibernated(Level level = supported_level) : VmsTold(3, level) {
         accept(guarded(1));
         accept(given(1, 3));
         accept(failed(1, 3, 100, What::saved));
@@ -84,7 +83,6 @@ TEST_CASE("saved memory: it counts from the rise to level 5") {
 
 TEST_CASE("claims: a stopped VM has an owner for its backup, and runs once its guest has begun") {
     VmsTold cluster;
-    cluster.told.accept(LevelSet{5, "0.6"});
     cluster.accept(guarded(1));
     cluster.accept(VmTargetSet{uuid(1), TargetRole::stopped});
     VmAssigned claim = given(1, 3);

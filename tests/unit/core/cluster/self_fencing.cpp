@@ -439,7 +439,7 @@ TEST_CASE("self-fencing: committed terms count only while their watchdog is open
 
 TEST_CASE("the wait for a hung node follows the watchdog that would reset the host") {
     ClusterState state;
-    state.level = 4;
+    state.level = supported_level;
     state.armed = Armed::yes;
     AgreedMember& member = state.members.emplace_back();
     member.id = MemberId(3);

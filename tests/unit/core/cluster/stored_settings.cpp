@@ -11,8 +11,7 @@ namespace {
 const LevelSet level_5{5, "0.6"};
 
 Told stored_with(const FenceTopology& levels) {
-    Told told = fenced_cluster();
-    told.accept(LevelSet{4, "0.5"});
+    Told told = fenced_cluster(3, 4);
     if (!levels.levels.empty()) told.accept(FencePlanSet{id(3), levels});
     return told;
 }

@@ -9,8 +9,7 @@ namespace {
 
 /// Member 2 is removed, and member 4 is invited under that name.
 VmsTold replaced(Level level, const char* name, const std::vector<MemberId>& nodes) {
-    VmsTold cluster;
-    cluster.told.state.level = level;
+    VmsTold cluster(3, level);
     VmSettings settings = vm_settings();
     settings.allowed = nodes;
     set_preferred_nodes(settings, nodes);
@@ -23,10 +22,10 @@ VmsTold replaced(Level level, const char* name, const std::vector<MemberId>& nod
 }
 
 TEST_CASE("only a node of the same name takes the place of a removed one") {
-    const VmSettings settings = replaced(4, "n2", {id(2), id(3)}).vm(1).settings;
+    const VmSettings settings = replaced(supported_level, "n2", {id(2), id(3)}).vm(1).settings;
     CHECK(settings.allowed == std::vector{id(3), id(4)});
     CHECK(service_options(settings).prefer == std::vector{id(4), id(3)});
-    CHECK(replaced(4, "n4", {id(2)}).vm(1).settings.allowed == std::vector{id(2)});
+    CHECK(replaced(supported_level, "n4", {id(2)}).vm(1).settings.allowed == std::vector{id(2)});
 }
 
 TEST_CASE("level 4 mends the rules that an earlier level has left, and lists a node once") {

@@ -1,4 +1,4 @@
-// What level 3 adds to guarded VMs: options, many disks, conditional moves, a keeper.
+// Guarded VMs: options, many disks, conditional moves, and the node that keeps an unguarded VM.
 #include "heartbeat/core/cluster/unguard_rules.hpp"
 #include "heartbeat/core/cluster/vm_extended_settings.hpp"
 #include "tests/unit/core/cluster/vm_states.hpp"
@@ -7,12 +7,6 @@
 
 namespace inquest::test::vm_level_3_test {
 namespace {
-
-VmsTold newest() {
-    VmsTold cluster;
-    raise_level(cluster.told);
-    return cluster;
-}
 
 VmSettings with_disks(std::uint64_t count, std::uint64_t first = 1) {
     VmSettings settings = vm_settings();
@@ -23,7 +17,7 @@ VmSettings with_disks(std::uint64_t count, std::uint64_t first = 1) {
 }  // namespace
 
 TEST_CASE("vm settings: 256 disks are agreed on, and more are refused") {
-    VmsTold cluster = newest();
+    VmsTold cluster;
     cluster.accept(guarded(1, with_disks(256)));
     CHECK(cluster.vm(1).settings == with_disks(256));
     CHECK(cluster.vms().partial.empty());
@@ -31,15 +25,14 @@ TEST_CASE("vm settings: 256 disks are agreed on, and more are refused") {
     CHECK(cluster.tell(guarded(2, with_disks(257, 1000))) == "too-many-disks");
 }
 
-TEST_CASE("vm settings: below level 3 there is no annex") {
-    VmsTold cluster;
-    cluster.told.accept(LevelSet{2, "0.3"});
+TEST_CASE("level 2: a VM has 20 disks") {
+    VmsTold cluster(3, 2);
     CHECK(cluster.tell(guarded(1, with_disks(20))) == "accepted");
     CHECK(cluster.tell(guarded(2, with_disks(21, 100))) == "old-level");
 }
 
 TEST_CASE("vm settings: options of any name are kept, also when the disks change") {
-    VmsTold cluster = newest();
+    VmsTold cluster;
     VmSettings settings = vm_settings();
     settings.options = {{"a.later_option", "x = 1"}, {"empty", ""}};
     cluster.accept(guarded(1, settings));
@@ -65,7 +58,7 @@ TEST_CASE("vm settings: options of any name are kept, also when the disks change
 }
 
 TEST_CASE("vm moves: a hand-over undoes neither a stop nor a move") {
-    VmsTold cluster = newest();
+    VmsTold cluster;
     cluster.accept(guarded(1));
     cluster.accept(given(1, 3));
     const VmTargetSet hand_over{.uuid = uuid(1), .destination = id(2), .from = id(3)};
@@ -82,7 +75,7 @@ TEST_CASE("vm moves: a hand-over undoes neither a stop nor a move") {
 }
 
 TEST_CASE("vm unguard: the state remembers the nodes until each has done its part") {
-    VmsTold cluster = newest();
+    VmsTold cluster;
     cluster.accept(guarded(1));
     cluster.accept(given(1, 1));
     CHECK(cluster.tell(VmUnguarded{uuid(1), id(1), id(2)}) == "owned");
@@ -102,7 +95,7 @@ TEST_CASE("vm unguard: the state remembers the nodes until each has done its par
 }
 
 TEST_CASE("vm unguard: no node keeps a VM that is moving") {
-    VmsTold cluster = newest();
+    VmsTold cluster;
     cluster.accept(guarded(1));
     cluster.accept(given(1, 1));
     cluster.accept(VmTargetSet{uuid(1), TargetRole::running, id(2)});

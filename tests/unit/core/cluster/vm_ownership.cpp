@@ -155,6 +155,7 @@ TEST_CASE("guest rules: what ends an ownership, and what does not") {
              condemn(guests.told);
              guests.told.accept(begin(guests.told, 0, {id(1)}));
              guests.told.accept(answer(guests.told, 0, id(1)));
+             check_silence(guests.told);
          },
          false},
         {"a device has failed to",

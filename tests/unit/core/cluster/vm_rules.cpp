@@ -22,11 +22,11 @@ TEST_CASE("guest rules: what is guarded") {
         {"a new one", [](VmGuarded&) {}, "accepted"},
         {"without a uuid", [](VmGuarded& said) { said.uuid = {}; }, "malformed"},
         {"without a name", [](VmGuarded& said) { said.name = ""; }, "malformed"},
-        {"a name as long as may be", [](VmGuarded& said) { said.name = std::string(63, 'x'); },
+        {"a name as long as may be", [](VmGuarded& said) { said.name = std::string(255, 'x'); },
          "accepted"},
-        {"a longer one", [](VmGuarded& said) { said.name = std::string(64, 'x'); }, "old-level"},
+        {"a longer one", [](VmGuarded& said) { said.name = std::string(256, 'x'); }, "malformed"},
         {"another VM's name", [](VmGuarded& said) { said.name = "vm1"; }, "vm-name-taken"},
-        {"another VM's uuid", [](VmGuarded& said) { said.uuid = uuid(1); }, "uuid-taken"},
+        {"another VM's uuid renames it", [](VmGuarded& said) { said.uuid = uuid(1); }, "accepted"},
         {"both, and nothing new", [](VmGuarded& said) { said = guarded(1); }, "already"},
         {"both, and something new",
          [](VmGuarded& said) {
@@ -38,8 +38,7 @@ TEST_CASE("guest rules: what is guarded") {
          "malformed"},
         {"as much XML as may be",
          [](VmGuarded& said) {
-             said.settings.definition =
-                 VmDefinition(std::string(limits_at(0).definition_bytes_of_vm, 'x'));
+             said.settings.definition = VmDefinition(std::string(definition_bytes_max, 'x'));
          },
          "accepted"},
         {"more",
@@ -78,20 +77,21 @@ TEST_CASE("guest rules: what is guarded") {
 }
 
 TEST_CASE("guest rules: so many are guarded and no more, in the order of their uuids") {
-    VmsTold guests;
+    VmsTold guests(3, 1);
     const auto numbered = [](std::size_t number) {
         VmGuarded said = guarded(static_cast<int>(number));
         said.uuid = {std::byte{1}, static_cast<std::byte>(number),
                      static_cast<std::byte>(number >> 8)};
         return said;
     };
-    for (const Level level : {Level{1}, Level{2}}) {
-        guests.accept(LevelSet{level, "0.3"});
-        const std::size_t most = level == 1 ? 256 : 1024;
+    const auto fill = [&](std::size_t most) {
         while (guests.vms().list.size() < most)
             guests.accept(numbered(guests.vms().list.size() + 1));
-        CHECK(guests.tell(numbered(most + 1)) == "no-room");
-    }
+        return guests.tell(numbered(most + 1));
+    };
+    CHECK_MESSAGE(fill(256) == "no-room", "level 1 keeps its limit");
+    raise_level(guests.told);
+    CHECK(fill(1024) == "no-room");
     for (std::size_t i = 1; i < guests.vms().list.size(); ++i)
         REQUIRE(guests.vms().list[i - 1].uuid < guests.vms().list[i].uuid);
 }
@@ -118,8 +118,9 @@ TEST_CASE("guest rules: a domain's XML comes in parts, in their order") {
         VmDefinition::named(said.settings.definition.digest(), said.settings.definition.bytes());
     const DefinitionPart first{whole, 0, text.substr(0, definition_part_bytes_max)};
     const DefinitionPart second{whole, definition_part_bytes_max, "b"};
-    const DefinitionPart other{VmDefinition::named(7, 9), 0, "x"};
-    const DefinitionPart third{VmDefinition::named(8, 9), 0, "x"};
+    const auto other = [](std::uint64_t digest) {
+        return DefinitionPart{VmDefinition::named(digest, 9), 0, "x"};
+    };
     struct Row {
         const char* why;
         std::vector<DefinitionPart> before;
@@ -140,9 +141,12 @@ TEST_CASE("guest rules: a domain's XML comes in parts, in their order") {
         {"all of it is here", {first, second}, said, "accepted"},
         {"a part is missing", {first}, said, "no-xml"},
         {"it is not the text that was named", {first, wrong}, said, "no-xml"},
-        {"begun anew after that", {first, wrong, first, second}, said, "accepted"},
-        {"another one has come meanwhile", {first, other}, second, "accepted"},
-        {"two others have", {first, other, third}, second, "no-xml"},
+        {"begun again after that", {first, wrong, first, second}, said, "accepted"},
+        {"three others have come meanwhile",
+         {first, other(1), other(2), other(3)},
+         second,
+         "accepted"},
+        {"four others have", {first, other(1), other(2), other(3), other(4)}, second, "no-xml"},
     };
     for (const Row& row : rows) {
         CAPTURE(row.why);
@@ -153,6 +157,14 @@ TEST_CASE("guest rules: a domain's XML comes in parts, in their order") {
         CHECK(guests.vm(1).settings.definition.text() == text);
         CHECK(guests.vms().partial.empty());
     }
+}
+
+TEST_CASE("level 2: two definitions arrive at a time") {
+    VmsTold guests(3, 2);
+    for (std::uint64_t digest = 1; digest <= 3; ++digest)
+        guests.accept(DefinitionPart{VmDefinition::named(digest, 9), 0, "x"});
+    CHECK(guests.tell(DefinitionPart{VmDefinition::named(2, 9), 1, "x"}) == "accepted");
+    CHECK(guests.tell(DefinitionPart{VmDefinition::named(1, 9), 1, "x"}) == "no-xml");
 }
 
 TEST_CASE("guest rules: where its owner lets a guest run") {
@@ -184,7 +196,7 @@ TEST_CASE("guest rules: where its owner lets a guest run") {
          [&](VmsTold& guests) { fail(guests, 4, What::crashed, 1201); }, true},
         {"its start has failed: another node may do better",
          [&](VmsTold& guests) { fail(guests, 1, What::start_failed); }, false},
-        {"a person wants it all the same",
+        {"a person wants it anyway",
          [&](VmsTold& guests) {
              fail(guests, 4, What::crashed);
              guests.accept(VmTargetSet{uuid(1), TargetRole::running});
@@ -244,12 +256,12 @@ TEST_CASE("guest rules: which node a VM goes back to") {
     }
 }
 
-TEST_CASE("from level 4 on, a failure that is reported twice counts once") {
-    VmsTold guests = owned_by_n3();
+TEST_CASE("guest rules: a failure that is reported twice counts once, but twice at level 3") {
+    VmsTold guests = owned_by_n3(3);
     const VmFailed crash = failed(1, 3, 1000, VmFailure::What::crashed);
     guests.accept(crash);
     guests.accept(crash);
-    guests.told.state.level = 4;
+    raise_level(guests.told);
     CHECK(guests.tell(crash) == "already");
     guests.accept(failed(1, 3, 1001, VmFailure::What::crashed));
     CHECK(guests.vm(1).failures.size() == 3);
