@@ -40,7 +40,7 @@ UNITS = (
     "vmguard/following", "vmguard/domain_claims", "core/cluster/self_fencing",
     "agreement/power_monitor", "agreement/fencing",
     "vmguard/permits", "vmguard/last_writes", "vmguard/consoles", "vmguard/nothing_dropped",
-    "agreement/answers", "core/cluster/open_orders", "core/cluster/vm_level_3",
+    "agreement/answers", "core/cluster/open_orders", "core/cluster/vm_settings",
     "fencing/unfencing", "vmguard/unguard", "vmguard/moves", "vmguard/no_crash",
     "core/cluster/moves", "core/cluster/handover", "vmguard/handover",
     "placement/plans", "placement/memory", "placement/moves",

@@ -5,7 +5,7 @@
 
 #include <doctest/doctest.h>
 
-namespace inquest::test::vm_level_3_test {
+namespace inquest::test::vm_settings_test {
 namespace {
 
 VmSettings with_disks(std::uint64_t count, std::uint64_t first = 1) {
@@ -105,4 +105,4 @@ TEST_CASE("vm unguard: no node keeps a VM that is moving") {
                   "a cancelled move lasts until its owner has ended it");
 }
 
-}  // namespace inquest::test::vm_level_3_test
+}  // namespace inquest::test::vm_settings_test
