@@ -1,11 +1,12 @@
 #include "netmon/hca.hpp"
 
+#include "heartbeat/base/numbers.hpp"
+
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <arpa/inet.h>
 #include <array>
-#include <charconv>
 #include <cmath>
 #include <endian.h>
 #include <fstream>
@@ -60,9 +61,7 @@ unsigned number_of(std::string_view text, int base = 10) {
         text.remove_prefix(2);
         base = 16;
     }
-    unsigned number = 0;
-    std::from_chars(text.data(), text.data() + text.size(), number, base);
-    return number;
+    return leading_number<unsigned>(text, base).value_or(0);
 }
 
 void keep_new(std::vector<std::string>& all, const std::string& one) {
@@ -90,12 +89,9 @@ std::vector<HcaPort::Count> faults_of(const fs::path& port) {
     std::vector<HcaPort::Count> faults;
     for (const std::string_view name : fault_names) {
         for (const char* folder : {"counters", "hw_counters"}) {
-            const std::string text = line_of(port / folder / name);
-            std::uint64_t times = 0;
-            const auto [end, error] =
-                std::from_chars(text.data(), text.data() + text.size(), times);
-            if (error != std::errc() || end == text.data()) continue;
-            faults.push_back({std::string(name), times});
+            const auto times = leading_number<std::uint64_t>(line_of(port / folder / name));
+            if (!times) continue;
+            faults.push_back({std::string(name), *times});
             break;
         }
     }
@@ -138,8 +134,7 @@ std::string HcaPort::name() const { return fmt::format("{} port {}", device, por
 
 std::uint64_t HcaPort::bytes_per_second() const {
     constexpr double bytes_per_gigabit = 1e9 / 8;
-    double gigabits = 0;
-    if (is_up()) std::from_chars(rate.data(), rate.data() + rate.size(), gigabits);
+    const double gigabits = is_up() ? leading_number<double>(rate).value_or(0) : 0;
     return static_cast<std::uint64_t>(std::llround(gigabits * bytes_per_gigabit));
 }
 

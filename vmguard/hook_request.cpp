@@ -1,9 +1,9 @@
 #include "vmguard/hook_request.hpp"
 
+#include "heartbeat/base/numbers.hpp"
 #include "heartbeat/base/words.hpp"
 #include "vmguard/rules/vm_record.hpp"
 
-#include <charconv>
 #include <sstream>
 
 namespace inquest::vmguard {
@@ -11,11 +11,7 @@ namespace {
 
 /// A word that is left out counts as 0.
 std::optional<std::uint64_t> number_in(const std::string& digits) {
-    std::uint64_t number = 0;
-    const char* const end = digits.data() + digits.size();
-    const auto read = std::from_chars(digits.data(), end, number);
-    const bool is_number = digits.empty() || (read.ec == std::errc() && read.ptr == end);
-    return is_number ? std::optional(number) : std::nullopt;
+    return digits.empty() ? 0 : parse_number<std::uint64_t>(digits);
 }
 
 }  // namespace

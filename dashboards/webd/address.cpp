@@ -1,7 +1,8 @@
 #include "dashboards/webd/address.hpp"
 
+#include "heartbeat/base/numbers.hpp"
+
 #include <algorithm>
-#include <charconv>
 #include <chrono>
 #include <cstdint>
 
@@ -19,8 +20,9 @@ std::optional<std::string> decoded(std::string_view text) {
         unsigned char byte = static_cast<unsigned char>(text.front());
         if (byte == '%') {
             if (text.size() < 3) return std::nullopt;
-            const auto read = std::from_chars(text.data() + 1, text.data() + 3, byte, 16);
-            if (read.ec != std::errc() || read.ptr != text.data() + 3) return std::nullopt;
+            const auto escaped = parse_number<unsigned char>(text.substr(1, 2), 16);
+            if (!escaped) return std::nullopt;
+            byte = *escaped;
             text.remove_prefix(2);
         }
         if (byte < 0x20 || byte == 0x7f) return std::nullopt;
@@ -36,11 +38,9 @@ std::optional<std::optional<Duration>> seconds_of(std::string_view query, std::s
         query.remove_prefix(std::min(field.size() + 1, query.size()));
         if (field.substr(0, field.find('=')) != name) continue;
         const std::string_view value = field.substr(std::min(name.size() + 1, field.size()));
-        std::uint32_t seconds = 0;  // a century fits, and nanoseconds of it do too
-        const char* const end = value.data() + value.size();
-        const auto read = std::from_chars(value.data(), end, seconds);
-        if (read.ec != std::errc() || read.ptr != end) return std::nullopt;
-        return std::chrono::seconds(seconds);
+        const auto seconds = parse_number<std::uint32_t>(value);  // its nanoseconds fit a Duration
+        if (!seconds) return std::nullopt;
+        return std::chrono::seconds(*seconds);
     }
     return std::optional<Duration>();
 }

@@ -1,11 +1,11 @@
 #include "heartbeat/config/address.hpp"
 
 #include "heartbeat/base/assert.hpp"
+#include "heartbeat/base/numbers.hpp"
 
 #include <algorithm>
 #include <arpa/inet.h>
 #include <array>
-#include <charconv>
 #include <netinet/in.h>
 
 namespace inquest::config {
@@ -29,11 +29,8 @@ const char* unusable(const in6_addr& address) {
 
 /// A number without a sign or leading zeros; 0: it is none, or above `max`.
 std::uint16_t number_up_to(std::uint16_t max, std::string_view written) {
-    std::uint16_t number = 0;
-    const char* const end = written.data() + written.size();
-    const auto read = std::from_chars(written.data(), end, number);
-    const bool whole = read.ec == std::errc() && read.ptr == end && !written.starts_with('0');
-    return whole && number <= max ? number : std::uint16_t{0};
+    const std::uint16_t number = parse_number<std::uint16_t>(written).value_or(0);
+    return number <= max && !written.starts_with('0') ? number : std::uint16_t{0};
 }
 
 constexpr std::string_view slot_word = "slot-";

@@ -1,5 +1,6 @@
 #include "heartbeat/config/cluster_reader.hpp"
 
+#include "heartbeat/base/numbers.hpp"
 #include "heartbeat/config/digest.hpp"
 #include "heartbeat/config/duration.hpp"
 #include "heartbeat/config/fence_reader.hpp"
@@ -11,7 +12,6 @@
 #include "heartbeat/core/settings/false_offs.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <cstddef>
 #include <optional>
 #include <utility>
@@ -298,8 +298,7 @@ class ClusterReader {
 
     static const Value* step(const Value& value, std::string_view name) {
         if (value.type != Value::Type::list) return value.find(name);
-        std::size_t number = 0;
-        std::from_chars(name.data(), name.data() + name.size(), number);
+        const std::size_t number = leading_number<std::size_t>(name).value_or(0);
         return number >= 1 && number <= value.items.size() ? &value.items[number - 1] : nullptr;
     }
 

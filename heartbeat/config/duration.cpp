@@ -1,7 +1,8 @@
 #include "heartbeat/config/duration.hpp"
 
+#include "heartbeat/base/numbers.hpp"
+
 #include <array>
-#include <charconv>
 #include <cstdint>
 #include <optional>
 
@@ -61,10 +62,9 @@ tl::expected<Duration, std::string> parse_duration(std::string_view written) {
     const auto unit = unit_length(rest);
     if (!unit) return refused(" has an unknown unit");
 
-    std::int64_t count = 0;
-    const auto [end, error] = std::from_chars(whole.data(), whole.data() + whole.size(), count);
-    if (error != std::errc() || count > duration_max / *unit) return refused(" is too long");
-    return *unit * count + fraction_of(*unit, fraction);
+    const auto count = leading_number<std::int64_t>(whole);
+    if (!count || *count > duration_max / *unit) return refused(" is too long");
+    return *unit * *count + fraction_of(*unit, fraction);
 }
 
 std::string duration_text(Duration length) {

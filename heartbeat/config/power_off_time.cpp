@@ -1,10 +1,10 @@
 #include "heartbeat/config/power_off_time.hpp"
 
+#include "heartbeat/base/numbers.hpp"
 #include "heartbeat/core/settings/fence_agents.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <chrono>
 #include <cstdint>
 #include <string_view>
@@ -22,9 +22,7 @@ std::string_view agent_option(const FenceDevice& device, std::string_view name) 
 
 Duration agent_pause(const FenceDevice& device, std::string_view name, std::uint16_t fallback) {
     const std::string_view value = agent_option(device, name);
-    std::uint16_t count = fallback;
-    std::from_chars(value.data(), value.data() + value.size(), count);
-    return std::chrono::seconds(count);
+    return std::chrono::seconds(leading_number<std::uint16_t>(value).value_or(fallback));
 }
 
 bool has_known_steps(const FenceDevice& device) {

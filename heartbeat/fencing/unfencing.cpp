@@ -1,5 +1,6 @@
 #include "heartbeat/fencing/unfencing.hpp"
 
+#include "heartbeat/base/numbers.hpp"
 #include "heartbeat/core/cluster/fence_planning.hpp"
 #include "heartbeat/core/cluster/lists.hpp"
 #include "heartbeat/core/cluster/removed_machine_rules.hpp"
@@ -10,7 +11,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 #include <utility>
 
 namespace inquest::fencing {
@@ -73,7 +73,8 @@ Unfencing::Unfencing(MemberId self, Incarnation incarnation, std::string_view sa
         else if (line.starts_with(doubtful_line))
             access_[std::string(line.substr(doubtful_line.size()))] = Access::doubtful;
         else if (line.starts_with(heeded_line))
-            std::from_chars(line.data() + heeded_line.size(), line.data() + line.size(), heeded_);
+            heeded_ = leading_number<decltype(heeded_)>(line.substr(heeded_line.size()))
+                          .value_or(heeded_);
     }
 }
 

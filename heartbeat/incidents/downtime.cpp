@@ -1,12 +1,12 @@
 #include "heartbeat/incidents/downtime.hpp"
 
+#include "heartbeat/base/numbers.hpp"
 #include "heartbeat/core/node/transition.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 #include <chrono>
 #include <cstdint>
 #include <map>
@@ -46,8 +46,7 @@ std::string totals_text(const std::map<std::string, Total>& totals) {
 std::optional<Downtime> downtime_in(const Event& event) {
     if (event.kind != "downtime") return std::nullopt;
     const std::string_view written = fact(event.facts, "down_ms"), on = fact(event.facts, "on");
-    std::int64_t ms = 0;
-    std::from_chars(written.data(), written.data() + written.size(), ms);
+    const std::int64_t ms = leading_number<std::int64_t>(written).value_or(0);
     const auto length = std::clamp<std::chrono::milliseconds>(std::chrono::milliseconds(ms), {},
                                                               std::chrono::years(50));
     return Downtime{.vm = fact_of(event, "vm"),

@@ -1,11 +1,11 @@
 #include "heartbeat/incidents/silence.hpp"
 
+#include "heartbeat/base/numbers.hpp"
 #include "heartbeat/core/detector/path_state.hpp"
 #include "heartbeat/core/detector/verdict.hpp"
 #include "heartbeat/core/node/transition.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <chrono>
 #include <cstdint>
 #include <map>
@@ -20,9 +20,7 @@ bool is_path(const Event& event) { return event.kind == word(Transition::Kind::p
 
 /// How long the path had been silent at the event.
 Duration silent_for(const Event& event) {
-    const std::string_view written = fact(event.facts, "silent_us");
-    std::int64_t us = 0;
-    std::from_chars(written.data(), written.data() + written.size(), us);
+    const auto us = leading_number<std::int64_t>(fact(event.facts, "silent_us")).value_or(0);
     return std::clamp<std::chrono::microseconds>(std::chrono::microseconds(us), {},
                                                  std::chrono::years(12));
 }

@@ -1,12 +1,12 @@
 #include "heartbeat/machine/marks.hpp"
 
+#include "heartbeat/base/numbers.hpp"
 #include "heartbeat/core/settings/digest.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 
 namespace inquest::machine {
 namespace {
@@ -36,11 +36,8 @@ std::string_view trimmed(std::string_view text) {
 }
 
 tl::expected<MachineId, std::string> parse_id(std::string_view value) {
-    MachineId id;
-    const auto [end, error] =
-        std::from_chars(value.data(), value.data() + value.size(), id.value, 16);
-    if (error != std::errc{} || end != value.data() + value.size() || id == MachineId{})
-        return tl::unexpected(fmt::format("`{}` is not a machine ID", value));
+    const MachineId id{parse_number<std::uint64_t>(value, 16).value_or(0)};
+    if (id == MachineId{}) return tl::unexpected(fmt::format("`{}` is not a machine ID", value));
     return id;
 }
 

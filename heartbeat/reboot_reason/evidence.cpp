@@ -1,12 +1,12 @@
 #include "heartbeat/reboot_reason/evidence.hpp"
 
 #include "heartbeat/base/files/reading.hpp"
+#include "heartbeat/base/numbers.hpp"
 #include "heartbeat/reboot_reason/power_records.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 #include <dirent.h>
 #include <memory>
 #include <sys/stat.h>
@@ -80,11 +80,7 @@ std::optional<std::uint32_t> bits_of(std::string_view text) {
     text = text.substr(0, text.find('\n'));
     const bool hexadecimal = text.starts_with("0x");
     if (hexadecimal) text.remove_prefix(2);
-    std::uint32_t bits = 0;
-    const auto [end, error] =
-        std::from_chars(text.data(), text.data() + text.size(), bits, hexadecimal ? 16 : 10);
-    const bool whole = error == std::errc{} && end == text.data() + text.size();
-    return whole ? std::optional(bits) : std::nullopt;
+    return parse_number<std::uint32_t>(text, hexadecimal ? 16 : 10);
 }
 
 void gather_watchdogs(const path& folder, Facts& facts) {

@@ -1,9 +1,10 @@
 #include "heartbeat/reboot_reason/run_record.hpp"
 
+#include "heartbeat/base/numbers.hpp"
+
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 #include <csignal>
 #include <cstring>
 #include <optional>
@@ -32,10 +33,8 @@ constexpr Named names[] = {
 /// The whole of `text` as a number from 1; nothing else passes.
 template <typename Number>
 std::optional<Number> number(std::string_view text) {
-    Number value = 0;
-    const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-    const bool whole = error == std::errc{} && end == text.data() + text.size();
-    return whole && value > 0 ? std::optional(value) : std::nullopt;
+    const auto value = parse_number<Number>(text);
+    return value > Number{0} ? value : std::nullopt;
 }
 
 std::optional<Wall> wall(std::string_view text) {

@@ -1,5 +1,6 @@
 #include "heartbeat/vm_options/storage.hpp"
 
+#include "heartbeat/base/numbers.hpp"
 #include "heartbeat/base/words.hpp"
 #include "heartbeat/config/duration.hpp"
 #include "heartbeat/core/cluster/service_options.hpp"
@@ -8,7 +9,6 @@
 #include "heartbeat/vm_options/values.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <chrono>
 #include <cstdint>
 
@@ -17,9 +17,7 @@ namespace {
 
 template <typename Number>
 Number number_in(std::string_view text) {
-    Number number = 0;
-    std::from_chars(text.data(), text.data() + text.size(), number);
-    return number;
+    return leading_number<Number>(text).value_or(0);
 }
 
 Duration duration_in(const Values& values) {

@@ -1,5 +1,6 @@
 #include "heartbeat/vm_options/values.hpp"
 
+#include "heartbeat/base/numbers.hpp"
 #include "heartbeat/config/address.hpp"
 #include "heartbeat/config/duration.hpp"
 #include "heartbeat/core/cluster/health_check.hpp"
@@ -7,21 +8,11 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 #include <cstdint>
 #include <optional>
 
 namespace inquest::vm_options {
-namespace {
-
-std::optional<unsigned> whole_number(std::string_view text) {
-    unsigned number = 0;
-    const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-    const bool whole = !text.empty() && error == std::errc() && end == text.data() + text.size();
-    return whole ? std::optional(number) : std::nullopt;
-}
-
-}  // namespace
+namespace {}  // namespace
 
 tl::expected<RestartLimit, std::string> restart_limit(std::string_view typed) {
     const auto wrong = [](const std::string& why) {
@@ -29,11 +20,11 @@ tl::expected<RestartLimit, std::string> restart_limit(std::string_view typed) {
     };
     const std::size_t slash = typed.find('/');
     if (slash == std::string_view::npos) return wrong("there is no / in it");
-    const auto most = whole_number(typed.substr(0, slash));
+    const auto most = parse_number<unsigned>(typed.substr(0, slash));
     if (!most || *most > vm_failures_max)
         return wrong("the first part is not a number from 0 to " + std::to_string(restarts_max));
     const std::string_view rest = typed.substr(slash + 1);
-    const auto hours = whole_number(rest);
+    const auto hours = parse_number<unsigned>(rest);
     const auto length = config::parse_duration(std::string(rest));
     const Duration window = hours    ? Duration(std::chrono::hours(std::min(*hours, 1'000'000U)))
                             : length ? *length
@@ -58,7 +49,7 @@ Normalized a_restart_limit(const std::string& value) {
 }
 
 Normalized a_number(const std::string& value) {
-    const auto number = whole_number(value);
+    const auto number = parse_number<unsigned>(value);
     if (number && *number <= UINT16_MAX) return std::to_string(*number);
     return tl::unexpected(fmt::format("write a number from 0 to {}", UINT16_MAX));
 }

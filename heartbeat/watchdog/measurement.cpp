@@ -1,11 +1,11 @@
 #include "heartbeat/watchdog/measurement.hpp"
 
+#include "heartbeat/base/numbers.hpp"
 #include "heartbeat/watchdog/drivers.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 #include <cstdint>
 #include <map>
 #include <sstream>
@@ -16,11 +16,9 @@ namespace {
 using namespace std::chrono_literals;
 
 std::optional<Duration> milliseconds_in(const std::string& text) {
-    std::uint32_t count = 0;
-    const char* const end = text.data() + text.size();
-    const auto read = std::from_chars(text.data(), end, count);
-    if (read.ec != std::errc() || read.ptr != end) return std::nullopt;
-    return std::chrono::milliseconds(count);
+    const auto count = parse_number<std::uint32_t>(text);
+    if (!count) return std::nullopt;
+    return std::chrono::milliseconds(*count);
 }
 
 }  // namespace

@@ -1,8 +1,9 @@
 #include "heartbeat/cli/commands/host_checks.hpp"
 
+#include "heartbeat/base/numbers.hpp"
+
 #include <fmt/format.h>
 
-#include <charconv>
 #include <fstream>
 #include <iterator>
 #include <optional>
@@ -26,10 +27,7 @@ std::optional<double> last_minute(std::string_view text) {
     constexpr std::string_view key = "avg60=";
     const std::size_t place = text.find(key);
     if (place == std::string_view::npos) return std::nullopt;
-    const std::string_view rest = text.substr(place + key.size());
-    double percent = 0;
-    const auto read = std::from_chars(rest.data(), rest.data() + rest.size(), percent);
-    return read.ec == std::errc{} ? std::optional(percent) : std::nullopt;
+    return leading_number<double>(text.substr(place + key.size()));
 }
 
 api::Check check(const char* name, const std::string& what, const std::string& remedy = "") {

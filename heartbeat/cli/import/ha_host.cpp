@@ -1,6 +1,7 @@
 #include "heartbeat/cli/import/ha_host.hpp"
 
 #include "heartbeat/base/files/reading.hpp"
+#include "heartbeat/base/numbers.hpp"
 #include "vmguard/domain/summary.hpp"
 #include "vmguard/proxmox/config/container_group.hpp"
 #include "vmguard/proxmox/config/protection.hpp"
@@ -46,7 +47,7 @@ class PveReader {
 /// The process of a pid file, if its command line has `sign`; else empty.
 std::string process_of(const std::string& pid_file, const std::string& sign) {
     const Words words = split_list(files::read_start(pid_file).value_or(""));
-    if (words.empty() || !whole_number(words.front())) return "";
+    if (words.empty() || !parse_number<std::uint64_t>(words.front())) return "";
     const std::string line =
         files::read_start("/proc/" + words.front() + "/cmdline", pve_bytes_max).value_or("");
     return line.find(sign) == line.npos ? "" : words.front();
@@ -58,7 +59,7 @@ std::optional<std::set<std::string>> children_of(const std::string& pid) {
     std::set<std::string> children;
     std::error_code error;
     for (fs::directory_iterator at("/proc", error), end; !error && at != end; at.increment(error)) {
-        if (!whole_number(at->path().filename().string())) continue;
+        if (!parse_number<std::uint64_t>(at->path().filename().string())) continue;
         const std::string fields = files::read_start(at->path() / "stat").value_or("");
         const Words after_name = split_list(fields.substr(fields.rfind(')') + 1));
         if (after_name.size() > 1 && after_name[1] == pid) children.insert(at->path().filename());

@@ -1,6 +1,6 @@
 #include "heartbeat/core/cluster/health_check.hpp"
 
-#include <charconv>
+#include "heartbeat/base/numbers.hpp"
 
 namespace inquest {
 namespace {
@@ -14,8 +14,8 @@ ParsedCheck tcp_check(std::string_view rest) {
     if (address.starts_with('[') && address.ends_with(']'))
         address = address.substr(1, address.size() - 2);
     HealthCheck check{HealthCheck::Kind::tcp, std::string(address)};
-    const auto read = std::from_chars(port.data(), port.data() + port.size(), check.port);
-    if (read.ptr != port.data() + port.size() || check.port == 0)
+    check.port = parse_number<std::uint16_t>(port).value_or(0);
+    if (check.port == 0)
         return tl::unexpected<std::string>("write tcp:PORT or tcp:ADDRESS:PORT, such as tcp:5432");
     return check;
 }

@@ -1,12 +1,12 @@
 #include "heartbeat/core/cluster/service_options.hpp"
 
+#include "heartbeat/base/numbers.hpp"
 #include "heartbeat/core/cluster/cluster_state.hpp"
 #include "heartbeat/core/cluster/vm_options.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 
 namespace inquest {
 namespace {
@@ -14,16 +14,8 @@ namespace {
 /// Followed by the other VM's uuid in hexadecimal, so that a rename keeps the order.
 constexpr std::string_view after_prefix = "after.";
 
-template <typename Number>
-std::optional<Number> option_number(std::string_view text, int base = 10) {
-    Number number{};
-    const char* const end = text.data() + text.size();
-    const auto read = std::from_chars(text.data(), end, number, base);
-    return read.ec == std::errc() && read.ptr == end ? std::optional(number) : std::nullopt;
-}
-
 std::optional<Duration> option_seconds(const VmSettings& settings, std::string_view name) {
-    const auto count = option_number<std::uint32_t>(option_value(settings, name));
+    const auto count = parse_number<std::uint32_t>(option_value(settings, name));
     if (!count) return std::nullopt;
     return std::min<Duration>(std::chrono::seconds(*count), service_time_max);
 }
@@ -42,7 +34,7 @@ std::optional<VmUuid> dependency_in(std::string_view name) {
         return std::nullopt;
     for (std::size_t i = 0; i < uuid.size(); ++i) {
         const auto byte =
-            option_number<std::uint8_t>(name.substr(after_prefix.size() + 2 * i, 2), 16);
+            parse_number<std::uint8_t>(name.substr(after_prefix.size() + 2 * i, 2), 16);
         if (!byte) return std::nullopt;
         uuid[i] = std::byte{*byte};
     }
@@ -53,7 +45,7 @@ std::vector<MemberId> members_in(std::string_view list) {
     std::vector<MemberId> members;
     while (!list.empty()) {
         const std::size_t comma = std::min(list.find(','), list.size());
-        if (const auto id = option_number<std::uint16_t>(list.substr(0, comma)))
+        if (const auto id = parse_number<std::uint16_t>(list.substr(0, comma)))
             members.emplace_back(*id);
         list.remove_prefix(std::min(comma + 1, list.size()));
     }

@@ -1,9 +1,10 @@
 #include "heartbeat/core/cluster/vm_extended_settings.hpp"
 
+#include "heartbeat/base/numbers.hpp"
+
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 
 namespace inquest {
 namespace {
@@ -21,10 +22,7 @@ std::string_view take_until(std::string_view& rest, char separator) {
 
 std::uint64_t take_hex(std::string_view& rest) {
     constexpr int base = 16;
-    const std::string_view field = take_until(rest, ' ');
-    std::uint64_t number = 0;
-    std::from_chars(field.data(), field.data() + field.size(), number, base);
-    return number;
+    return leading_number<std::uint64_t>(take_until(rest, ' '), base).value_or(0);
 }
 
 bool is_well_formed(const VmOption& option) {

@@ -1,7 +1,8 @@
 #include "heartbeat/core/cluster/vm_options.hpp"
 
+#include "heartbeat/base/numbers.hpp"
+
 #include <algorithm>
-#include <charconv>
 
 namespace inquest {
 namespace {
@@ -36,8 +37,7 @@ Duration migration_timeout(const VmSettings& settings) {
     using std::chrono::seconds;
     constexpr std::uint32_t mib_per_gib = 1024;
     const std::string_view value = option_value(settings, migration_timeout_option);
-    std::uint32_t count = 0;
-    std::from_chars(value.data(), value.data() + value.size(), count);
+    const std::uint32_t count = leading_number<std::uint32_t>(value).value_or(0);
     const seconds timeout = count > 0
                                 ? seconds(count)
                                 : seconds(300) + seconds(30) * (settings.memory_mib / mib_per_gib);

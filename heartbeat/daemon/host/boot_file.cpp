@@ -3,13 +3,13 @@
 #include "heartbeat/base/descriptor.hpp"
 #include "heartbeat/base/files/reading.hpp"
 #include "heartbeat/base/files/whole_file.hpp"
+#include "heartbeat/base/numbers.hpp"
 #include "heartbeat/base/saved_text.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <cerrno>
-#include <charconv>
 #include <cstring>
 #include <fcntl.h>
 #include <sstream>
@@ -27,9 +27,8 @@ constexpr const char* header =
 
 tl::expected<std::uint32_t, std::string> number(const std::string& text, int line,
                                                 const char* key) {
-    std::uint32_t value = 0;
-    const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-    if (error != std::errc{} || end != text.data() + text.size() || value == 0) {
+    const std::uint32_t value = parse_number<std::uint32_t>(text).value_or(0);
+    if (value == 0) {
         return tl::unexpected(
             fmt::format("line {}: {}: `{}` is not a positive number", line, key, text));
     }

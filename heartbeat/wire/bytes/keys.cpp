@@ -1,13 +1,13 @@
 #include "heartbeat/wire/bytes/keys.hpp"
 
 #include "heartbeat/base/assert.hpp"
+#include "heartbeat/base/numbers.hpp"
 #include "heartbeat/base/saved_text.hpp"
 #include "heartbeat/wire/bytes/seal.hpp"
 
 #include <sodium.h>
 
 #include <algorithm>
-#include <charconv>
 #include <new>
 #include <optional>
 #include <stdexcept>
@@ -88,10 +88,8 @@ std::string_view next_word(std::string_view& rest) {
 std::string_view without_comment(std::string_view line) { return line.substr(0, line.find('#')); }
 
 std::optional<KeyId> parse_key_id(std::string_view digits) {
-    std::uint8_t number = 0;
-    const char* const end = digits.data() + digits.size();
-    const auto [stop, error] = std::from_chars(digits.data(), end, number);
-    if (error != std::errc{} || stop != end || number == 0) return std::nullopt;
+    const std::uint8_t number = parse_number<std::uint8_t>(digits).value_or(0);
+    if (number == 0) return std::nullopt;
     return KeyId{number};
 }
 

@@ -1,7 +1,8 @@
 #include "vmguard/ceph/rules/own_client.hpp"
 
+#include "heartbeat/base/numbers.hpp"
+
 #include <algorithm>
-#include <charconv>
 
 namespace inquest::ceph {
 namespace {
@@ -15,10 +16,8 @@ bool heap_contains(std::string_view line, std::uint64_t cookie) {
     const std::size_t dash = line.find('-');
     const std::size_t rights = line.find(" rw-p ");
     if (rights == std::string_view::npos || dash >= rights) return false;
-    std::uint64_t begin = 0;
-    std::uint64_t end = 0;
-    std::from_chars(line.data(), &line[dash], begin, base);
-    std::from_chars(&line[dash + 1], &line[rights], end, base);
+    const auto begin = leading_number<std::uint64_t>(line, base).value_or(0);
+    const auto end = leading_number<std::uint64_t>(line.substr(dash + 1), base).value_or(0);
     return begin <= cookie && cookie < end && end - begin < heap_bytes_max;
 }
 

@@ -1,7 +1,8 @@
 #include "vmguard/proxmox/config/startup.hpp"
 
+#include "heartbeat/base/numbers.hpp"
+
 #include <algorithm>
-#include <charconv>
 #include <sstream>
 
 namespace inquest::proxmox {
@@ -16,8 +17,7 @@ std::optional<VmStartup> parse_startup(const std::string& text) {
         const std::string digits = equals == part.npos ? part : part.substr(equals + 1);
         if (digits.empty() || digits.find_first_not_of("0123456789") != digits.npos)
             return std::nullopt;
-        std::uint32_t number = UINT32_MAX;  // an overflow leaves it so
-        std::from_chars(digits.data(), digits.data() + digits.size(), number);
+        const auto number = parse_number<std::uint32_t>(digits).value_or(UINT32_MAX);
         if (key == "order")
             startup.order = std::min(number, no_start_order - 1);
         else if (key == "up")

@@ -1,7 +1,8 @@
 #include "vmguard/proxmox/config/syntax.hpp"
 
+#include "heartbeat/base/numbers.hpp"
+
 #include <algorithm>
-#include <charconv>
 #include <sstream>
 #include <strings.h>
 
@@ -18,9 +19,7 @@ bool is_on(const Keys& keys, const std::string& key) {
 }
 
 unsigned count_of(const Keys& keys, const std::string& key, unsigned otherwise) {
-    const std::string value = value_of(keys, key);
-    std::from_chars(value.data(), value.data() + value.size(), otherwise);
-    return otherwise;
+    return leading_number<unsigned>(value_of(keys, key)).value_or(otherwise);
 }
 
 bool is_numbered(const std::string& key, std::initializer_list<std::string_view> stems) {

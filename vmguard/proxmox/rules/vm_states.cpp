@@ -1,9 +1,9 @@
 #include "vmguard/proxmox/rules/vm_states.hpp"
 
+#include "heartbeat/base/numbers.hpp"
 #include "vmguard/proxmox/rules/locks.hpp"
 #include "vmguard/rules/local_vm.hpp"
 
-#include <charconv>
 #include <chrono>
 #include <cstdint>
 
@@ -48,7 +48,7 @@ bool is_claimed(const Duty& duty) { return duty.vm != nullptr && duty.vm->is_cla
 
 vmguard::Handover incoming_copy(const std::string& epoch) {
     vmguard::Handover handover{.has_never_run = true};
-    std::from_chars(epoch.data(), epoch.data() + epoch.size(), handover.epoch);
+    handover.epoch = leading_number<std::uint64_t>(epoch).value_or(0);
     return handover;
 }
 

@@ -1,10 +1,10 @@
 #include "heartbeat/cli/import/pacemaker/values.hpp"
 
+#include "heartbeat/base/numbers.hpp"
 #include "heartbeat/cli/import/plan/ha_files.hpp"
 #include "heartbeat/config/duration.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <cstdint>
 #include <regex.h>
 
@@ -13,11 +13,9 @@ namespace inquest::cli::importing::pacemaker {
 std::optional<int> parse_score(const std::string& text) {
     if (is_one_of(text, {"infinity", "+infinity"})) return infinity;
     if (is_one_of(text, {"-infinity"})) return -infinity;
-    std::int64_t number = 0;
-    const char* end = text.data() + text.size();
-    const auto read = std::from_chars(text.data() + (text.starts_with('+') ? 1 : 0), end, number);
-    if (read.ec != std::errc() || read.ptr != end) return std::nullopt;
-    return static_cast<int>(std::clamp<std::int64_t>(number, -infinity, infinity));
+    const auto number = parse_number<std::int64_t>(text.substr(text.starts_with('+') ? 1 : 0));
+    if (!number) return std::nullopt;
+    return static_cast<int>(std::clamp<std::int64_t>(*number, -infinity, infinity));
 }
 
 int add_scores(int one, int other) {

@@ -2,6 +2,7 @@
 // Manager and LRM of pve-ha-manager.
 #include "heartbeat/cli/import/plan/ha_files.hpp"
 
+#include "heartbeat/base/numbers.hpp"
 #include "heartbeat/base/words.hpp"
 #include "vmguard/domain/summary.hpp"
 #include "vmguard/proxmox/config/protection.hpp"
@@ -10,7 +11,6 @@
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
-#include <charconv>
 #include <sstream>
 #include <utility>
 
@@ -65,7 +65,7 @@ bool is_identifier(std::string_view text) {
 bool is_node_entry(const std::string& entry) {
     const std::size_t colon = entry.find(':');
     return is_identifier(entry.substr(0, colon)) &&
-           (colon == entry.npos || whole_number(entry.substr(colon + 1)));
+           (colon == entry.npos || parse_number<std::uint64_t>(entry.substr(colon + 1)));
 }
 
 bool is_resource_entry(const std::string& entry) {
@@ -78,7 +78,7 @@ bool is_valid(std::string_view key, std::string_view value) {
     if (is_boolean_key(key)) return value == "0" || value == "1";
     if (key == "state") return is_among(value, "started stopped enabled disabled ignored");
     if (key == "affinity") return is_among(value, "positive negative");
-    if (key.starts_with("max_")) return whole_number(value).has_value();
+    if (key.starts_with("max_")) return parse_number<std::uint64_t>(value).has_value();
     if (key == "group") return is_identifier(value);
     const Words entries = split_list(value);
     if (key == "nodes") return !entries.empty() && std::ranges::all_of(entries, is_node_entry);
@@ -181,9 +181,9 @@ class SectionReader {
 std::int64_t timestamp_of(const nlohmann::json& status) {
     const auto found = status.find("timestamp");
     if (found == status.end()) return 0;
-    const auto seconds = whole_number(found->is_string()   ? found->get<std::string>()
-                                      : found->is_number() ? found->dump()
-                                                           : "");
+    const auto seconds = parse_number<std::uint64_t>(found->is_string() ? found->get<std::string>()
+                                                     : found->is_number() ? found->dump()
+                                                                          : "");
     return static_cast<std::int64_t>(std::min<std::uint64_t>(seconds.value_or(0), 1ULL << 62));
 }
 
@@ -215,19 +215,13 @@ Words split_list(std::string_view list) {
     return parts;
 }
 
-std::optional<std::uint64_t> whole_number(std::string_view text) {
-    std::uint64_t number = 0;
-    const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-    if (error != std::errc() || end != text.data() + text.size()) return std::nullopt;
-    return number;
-}
-
 std::map<std::string, std::uint64_t> parse_node_list(std::string_view list) {
     std::map<std::string, std::uint64_t> nodes;
     for (const std::string& entry : split_list(list)) {
         const std::size_t colon = entry.find(':');
         nodes[lower_case(entry.substr(0, colon))] =
-            colon == entry.npos ? 0 : whole_number(entry.substr(colon + 1)).value_or(0);
+            colon == entry.npos ? 0
+                                : parse_number<std::uint64_t>(entry.substr(colon + 1)).value_or(0);
     }
     return nodes;
 }

@@ -32,9 +32,6 @@ SectionFile parse_ha_file(HaFile file, const std::string& text);
 /// The parts of a list that commas, semicolons or spaces separate.
 Words split_list(std::string_view list);
 
-/// Nothing unless all of it is a decimal number.
-std::optional<std::uint64_t> whole_number(std::string_view text);
-
 /// `n1:2,n2`: each node in lower case, with its priority.
 std::map<std::string, std::uint64_t> parse_node_list(std::string_view list);
 

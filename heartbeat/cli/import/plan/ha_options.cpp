@@ -1,5 +1,6 @@
 #include "heartbeat/cli/import/plan/ha_options.hpp"
 
+#include "heartbeat/base/numbers.hpp"
 #include "heartbeat/core/cluster/service_options.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
 #include "heartbeat/vm_options/values.hpp"
@@ -24,7 +25,8 @@ void add_option(Item& item, const std::string& name, const std::string& value) {
 /// limit than its own default.
 void map_restarts(const Section& resource, Item& item) {
     const auto tries = [&](const char* key) {
-        const auto retries = whole_number(proxmox::value_of(resource.keys, key)).value_or(1);
+        const auto retries =
+            parse_number<std::uint64_t>(proxmox::value_of(resource.keys, key)).value_or(1);
         return std::min<std::uint64_t>(retries, 1000) + 1;
     };
     const std::uint64_t retries = tries("max_restart") * tries("max_relocate") - 1;

@@ -1,5 +1,6 @@
 #include "heartbeat/cli/import/plan/ha_plan.hpp"
 
+#include "heartbeat/base/numbers.hpp"
 #include "heartbeat/cli/import/plan/ha_options.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
 #include "vmguard/proxmox/config/assessment.hpp"
@@ -208,7 +209,7 @@ void warn_of_refusals(const InquestView& inquest, Words& warnings) {
 
 void sort_items(Plan& plan) {
     std::ranges::stable_sort(plan.items, {},
-                             [](const Item& item) { return whole_number(item.vm); });
+                             [](const Item& item) { return parse_number<std::uint64_t>(item.vm); });
 }
 
 }  // namespace
