@@ -3,6 +3,7 @@
 #include "fence/agent_call.hpp"
 #include "heartbeat/base/descriptor.hpp"
 #include "heartbeat/base/saved_text.hpp"
+#include "heartbeat/base/trimmed.hpp"
 
 #include <fmt/format.h>
 
@@ -34,12 +35,6 @@ bool is_value(std::string_view value) {
                const auto byte = static_cast<unsigned char>(letter);
                return byte < 0x20 || byte == 0x7f;
            });
-}
-
-std::string_view stripped(std::string_view line) {
-    const std::size_t begin = line.find_first_not_of(" \t\r");
-    if (begin == std::string_view::npos) return {};
-    return line.substr(begin, line.find_last_not_of(" \t\r") - begin + 1);
 }
 
 std::optional<std::string> mistake_in(std::string_view name, std::string_view value) {
@@ -162,7 +157,7 @@ tl::expected<Secrets, std::string> parse_secrets(std::string_view text) {
     while (!text.empty()) {
         ++number;
         const std::size_t end = std::min(text.find('\n'), text.size());
-        const std::string_view line = stripped(text.substr(0, end));
+        const std::string_view line = trimmed(text.substr(0, end));
         text.remove_prefix(std::min(end + 1, text.size()));
         if (line.empty() || line.front() == '#') continue;
         const auto [name, value] = split_assignment(line);

@@ -1,5 +1,7 @@
 #include "netmon/bonds.hpp"
 
+#include "heartbeat/core/settings/text_format.hpp"
+
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -119,12 +121,7 @@ std::string runs_on(const Table& table, const Link& bond) {
 }
 
 std::string listed(const std::vector<std::string>& names) {
-    std::string text;
-    for (std::size_t i = 0; i < names.size(); ++i) {
-        const bool last = i + 1 == names.size();
-        text += (i == 0 ? "" : last ? " and " : ", ") + names[i];
-    }
-    return text;
+    return names.empty() ? "" : listing(names);
 }
 
 }  // namespace inquest::netmon

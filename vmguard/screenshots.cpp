@@ -1,7 +1,6 @@
 #include "vmguard/screenshots.hpp"
 
 #include <algorithm>
-#include <array>
 #include <cctype>
 #include <vector>
 
@@ -21,14 +20,11 @@ std::filesystem::path prepare_screenshot(const std::filesystem::path& folder, co
     std::ranges::sort(files);
     for (std::size_t i = 0; i + screenshots_max <= files.size(); ++i) fs::remove(files[i], error);
 
-    std::tm utc{};
-    std::array<char, 32> time{};
-    std::strftime(time.data(), time.size(), "%Y%m%dT%H%M%SZ-", ::gmtime_r(&now, &utc));
     constexpr std::size_t name_bytes_kept = 32;
     std::string name = vm.substr(0, name_bytes_kept);
     std::ranges::replace_if(
         name, [](unsigned char letter) { return std::isalnum(letter) == 0 && letter != '-'; }, '_');
-    return folder / (time.data() + name);
+    return folder / fmt::format("{:%Y%m%dT%H%M%SZ}-{}", fmt::gmtime(now), name);
 }
 
 }  // namespace inquest::vmguard

@@ -1,6 +1,7 @@
 #include "heartbeat/machine/marks.hpp"
 
 #include "heartbeat/base/numbers.hpp"
+#include "heartbeat/base/trimmed.hpp"
 #include "heartbeat/core/settings/digest.hpp"
 
 #include <fmt/format.h>
@@ -27,12 +28,6 @@ std::size_t in_both(const std::vector<std::string>& a, const std::vector<std::st
     return static_cast<std::size_t>(std::count_if(a.begin(), a.end(), [&](const auto& card) {
         return std::find(b.begin(), b.end(), card) != b.end();
     }));
-}
-
-std::string_view trimmed(std::string_view text) {
-    const auto begin = text.find_first_not_of(" \t\r");
-    if (begin == std::string_view::npos) return {};
-    return text.substr(begin, text.find_last_not_of(" \t\r") - begin + 1);
 }
 
 tl::expected<MachineId, std::string> parse_id(std::string_view value) {

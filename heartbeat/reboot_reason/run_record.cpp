@@ -1,6 +1,7 @@
 #include "heartbeat/reboot_reason/run_record.hpp"
 
 #include "heartbeat/base/numbers.hpp"
+#include "heartbeat/base/trimmed.hpp"
 
 #include <fmt/format.h>
 
@@ -79,11 +80,6 @@ bool take_line(std::string_view key, std::string_view value, RunRecord& record) 
     if (key == "session") return take(number<std::uint32_t>(value), record.session);
     if (key == "boot_id") return take(boot_id(value), record.boot_id);
     return false;
-}
-
-std::string_view trimmed(std::string_view text) {
-    const auto end = text.find_last_not_of(" \n");
-    return end == std::string_view::npos ? std::string_view() : text.substr(0, end + 1);
 }
 
 std::string ending_value(const Ending& ending) {

@@ -4,6 +4,7 @@
 // interrupted command can ask again, and no other machine can.
 #include "heartbeat/base/files/reading.hpp"
 #include "heartbeat/base/service/clocks.hpp"
+#include "heartbeat/base/trimmed.hpp"
 #include "heartbeat/cli/client/becoming_member.hpp"
 #include "heartbeat/cli/client/conversation.hpp"
 #include "heartbeat/cli/client/waiting.hpp"
@@ -145,8 +146,7 @@ Or<std::vector<AgreedKey>> keys_in(const wire::KeyReply& reply, const std::strin
 }
 
 Or<wire::JoinSeed> durable_seed(const std::filesystem::path& file) {
-    const auto kept =
-        wire::from_hex<wire::JoinSeed>(wire::trimmed(files::read_start(file).value_or("")));
+    const auto kept = wire::from_hex<wire::JoinSeed>(trimmed(files::read_start(file).value_or("")));
     const wire::JoinSeed seed = kept ? *kept : wire::draw_join_seed();
     if (const auto written = write_file({file, wire::hex(seed) + "\n", Readers::owner}); !written)
         return tl::unexpected(wire::ErrorReply{written.error(), wire::Exit::failed});

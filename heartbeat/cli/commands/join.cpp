@@ -9,6 +9,7 @@
 //   4. inquestd starts: it makes a blank ledger.db, then STATE/member, follows the ledger, shows
 //      the secret when it sees its own invitation, and removes STATE/begin when it is a member
 //   5. the checks are shown until then
+#include "heartbeat/base/trimmed.hpp"
 #include "heartbeat/cli/client/becoming_member.hpp"
 #include "heartbeat/cli/client/conversation.hpp"
 #include "heartbeat/cli/client/daemon_process.hpp"
@@ -54,7 +55,7 @@ bool awaits_more_lines(bool is_person, std::string_view last_line) {
     constexpr int pause_ms = 2000;
     pollfd input{STDIN_FILENO, POLLIN, 0};
     if (::poll(&input, 1, pause_ms) != 0) return true;
-    if (!is_person || wire::trimmed(last_line).empty()) return false;
+    if (!is_person || trimmed(last_line).empty()) return false;
     say("\npaste the rest, if any, and press Enter\n");
     return true;
 }

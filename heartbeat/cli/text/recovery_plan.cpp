@@ -1,15 +1,11 @@
 #include "heartbeat/cli/text/recovery_plan.hpp"
 
+#include "heartbeat/core/settings/text_format.hpp"
+
 #include <algorithm>
 
 namespace inquest::cli {
 namespace {
-
-std::string listed_or_none(const std::vector<std::string>& names) {
-    std::string list;
-    for (const std::string& name : names) list += (list.empty() ? "" : ", ") + name;
-    return list;
-}
 
 std::string seen(const api::Peer& peer) {
     return peer.name + " " + peer.verdict.text() +
@@ -39,7 +35,7 @@ std::string lost(const RecoveryPlan& plan) {
 
 std::string must_be_off(const RecoveryPlan& plan) {
     if (plan.left_out.empty()) return "none: there is no other member";
-    return listed_or_none(plan.left_out) +
+    return join(plan.left_out, ", ") +
            ". That this node hears nothing is no proof: a cut cable looks the same. Proof is a "
            "power supply, a BMC or a switch port that you saw off, or their own console. If a "
            "majority lives elsewhere, there will be two clusters";
@@ -108,14 +104,12 @@ std::string plan_text(const Screen& screen, const RecoveryPlan& plan) {
     text += row(screen, "survives", kept(plan));
     text += row(screen, "may be lost", lost(plan));
     if (!plan.left_out.empty())
-        text +=
-            row(screen, "left out",
-                listed_or_none(plan.left_out) + ": no longer members, and their votes are void");
+        text += row(screen, "left out",
+                    join(plan.left_out, ", ") + ": no longer members, and their votes are void");
     text += row(screen, "MUST BE OFF", must_be_off(plan));
-    if (!plan.seen.empty()) text += row(screen, "seen here", listed_or_none(plan.seen));
+    if (!plan.seen.empty()) text += row(screen, "seen here", join(plan.seen, ", "));
     if (!plan.deaf.empty())
-        text +=
-            row(screen, "DEAF on", listed_or_none(plan.deaf) + ": no node could be heard there");
+        text += row(screen, "DEAF on", join(plan.deaf, ", ") + ": no node could be heard there");
     return text + row(screen, "afterwards", afterwards(plan));
 }
 

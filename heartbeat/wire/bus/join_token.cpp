@@ -1,6 +1,7 @@
 #include "heartbeat/wire/bus/join_token.hpp"
 
 #include "heartbeat/base/saved_text.hpp"
+#include "heartbeat/base/trimmed.hpp"
 #include "heartbeat/wire/bus/cluster_codec.hpp"
 #include "heartbeat/wire/bus/token_note.hpp"
 #include "heartbeat/wire/bytes/binary_text.hpp"

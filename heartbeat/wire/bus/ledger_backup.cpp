@@ -1,6 +1,7 @@
 #include "heartbeat/wire/bus/ledger_backup.hpp"
 
 #include "heartbeat/base/saved_text.hpp"
+#include "heartbeat/base/trimmed.hpp"
 #include "heartbeat/wire/bus/cluster_codec.hpp"
 #include "heartbeat/wire/bytes/binary_text.hpp"
 #include "heartbeat/wire/bytes/seal.hpp"

@@ -13,12 +13,9 @@ constexpr std::string_view hex_digits = "0123456789abcdef";
 }  // namespace
 
 std::string hex(std::span<const std::byte> bytes) {
-    std::string text;
-    text.reserve(2 * bytes.size());  // never moved: it may be a key that is wiped later
-    for (const std::byte byte : bytes) {
-        text += hex_digits[std::to_integer<std::size_t>(byte >> 4)];
-        text += hex_digits[std::to_integer<std::size_t>(byte & std::byte{15})];
-    }
+    std::string text(2 * bytes.size(), '\0');
+    sodium_bin2hex(text.data(), text.size() + 1,
+                   reinterpret_cast<const unsigned char*>(bytes.data()), bytes.size());
     return text;
 }
 
@@ -29,14 +26,9 @@ std::string uuid_text(std::span<const std::byte, 16> uuid) {
 }
 
 bool read_hex(std::string_view text, std::span<std::byte> to) {
-    if (text.size() != 2 * to.size()) return false;
-    for (std::size_t i = 0; i < to.size(); ++i) {
-        const std::size_t high = hex_digits.find(text[2 * i]);
-        const std::size_t low = hex_digits.find(text[2 * i + 1]);
-        if (high == std::string_view::npos || low == std::string_view::npos) return false;
-        to[i] = static_cast<std::byte>(high << 4 | low);
-    }
-    return true;
+    return text.size() == 2 * to.size() && text.find_first_not_of(hex_digits) == text.npos &&
+           sodium_hex2bin(reinterpret_cast<unsigned char*>(to.data()), to.size(), text.data(),
+                          text.size(), nullptr, nullptr, nullptr) == 0;
 }
 
 std::string base64(std::span<const std::byte> bytes) {

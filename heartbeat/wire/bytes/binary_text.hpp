@@ -35,11 +35,4 @@ std::optional<Array> from_hex(std::string_view text) {
 std::string base64(std::span<const std::byte> bytes);
 std::optional<Bytes> from_base64(std::string_view text);
 
-inline std::string_view trimmed(std::string_view text) {
-    constexpr std::string_view white = " \t\r\n";
-    const std::size_t first = text.find_first_not_of(white);
-    if (first == std::string_view::npos) return {};
-    return text.substr(first, text.find_last_not_of(white) - first + 1);
-}
-
 }  // namespace inquest::wire

@@ -1,7 +1,7 @@
 #include "heartbeat/wire/bytes/digest.hpp"
 
 #include "heartbeat/base/assert.hpp"
-#include "heartbeat/wire/bytes/binary_text.hpp"
+#include "heartbeat/base/trimmed.hpp"
 #include "heartbeat/wire/bytes/little_endian.hpp"
 
 #include <sodium.h>

@@ -1,5 +1,6 @@
 #include "heartbeat/wire/local/control.hpp"
 
+#include "heartbeat/core/settings/text_format.hpp"
 #include "heartbeat/wire/bytes/binary_text.hpp"
 #include "heartbeat/wire/local/change_json.hpp"
 #include "heartbeat/wire/local/json_forms.hpp"
@@ -159,12 +160,9 @@ std::string verbs_remedy() {
 
 /// "domain, override-veto and fit".
 std::string listed(const std::vector<Verb>& all) {
-    std::string list;
-    for (const Verb verb : all) {
-        if (!list.empty()) list += verb == all.back() ? " and " : ", ";
-        list += word(verb);
-    }
-    return list;
+    std::vector<std::string> names;
+    for (const Verb verb : all) names.emplace_back(word(verb));
+    return listing(names);
 }
 
 Checked read_verb(const Json& value, Request& request) {

@@ -1,5 +1,7 @@
 #include "vmguard/proxmox/config/protection.hpp"
 
+#include "heartbeat/core/settings/text_format.hpp"
+
 #include <algorithm>
 #include <cctype>
 #include <sstream>
@@ -30,13 +32,6 @@ Words tags_of(const Keys& settings) {
     Words tags;
     for (std::string tag; words >> tag;) tags.push_back(tag);
     return tags;
-}
-
-std::string joined(const Words& words, char separator) {
-    std::string text;
-    for (const std::string& word : words)
-        text += (text.empty() ? "" : std::string(1, separator)) + word;
-    return text;
 }
 
 /// A container has no uuid, but each new one gets a new MAC address. A file that is being restored
@@ -80,7 +75,7 @@ Words protecting_arguments(const Keys& settings, MayChain may_chain) {
         words.insert(words.end(), {"--hookscript", *hook});
     if (Words tags = tags_of(settings); std::ranges::count(tags, our_tag) == 0) {
         tags.emplace_back(our_tag);
-        words.insert(words.end(), {"--tags", joined(tags, ';')});
+        words.insert(words.end(), {"--tags", join(tags, ";")});
     }
     return words;
 }
@@ -107,8 +102,8 @@ Words restoring_arguments(const Keys& settings, bool had_onboot) {
     if (const auto script = chained_script(value_of(settings, "hookscript")))
         set_or_delete("hookscript", *script);
     if (Words tags = tags_of(settings); std::erase(tags, our_tag) > 0)
-        set_or_delete("tags", joined(tags, ';'));
-    if (!deleted.empty()) words.insert(words.end(), {"--delete", joined(deleted, ',')});
+        set_or_delete("tags", join(tags, ";"));
+    if (!deleted.empty()) words.insert(words.end(), {"--delete", join(deleted, ",")});
     return words;
 }
 

@@ -2,6 +2,7 @@
 
 #include "heartbeat/base/ids.hpp"
 #include "heartbeat/base/saved_text.hpp"
+#include "heartbeat/base/trimmed.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
 
 #include <fmt/format.h>
@@ -10,12 +11,6 @@
 
 namespace inquest::cli::importing::pacemaker {
 namespace {
-
-std::string without_blanks(const std::string& text) {
-    const std::size_t first = text.find_first_not_of(" \t\r");
-    if (first == std::string::npos) return "";
-    return text.substr(first, text.find_last_not_of(" \t\r") + 1 - first);
-}
 
 class CorosyncParser {
  public:
@@ -26,7 +21,7 @@ class CorosyncParser {
         std::istringstream lines{std::string(without_byte_order_mark(text))};
         for (std::string line; std::getline(lines, line);) {
             ++line_;
-            read_line(without_blanks(line));
+            read_line(std::string(trimmed(line)));
         }
         if (!sections_.empty()) fail("the section is not closed", "add the missing }");
         return conf_;
@@ -46,14 +41,14 @@ class CorosyncParser {
             return sections_.pop_back();
         }
         const std::size_t end = line.find_first_of(":{");
-        const std::string name = without_blanks(line.substr(0, end));
+        const std::string name(trimmed(line.substr(0, end)));
         const bool is_name = !name.empty() && name.find_first_of(" \t<=") == std::string::npos;
         if (end == std::string::npos || !is_name || (line[end] == '{' && end + 1 < line.size()))
             fail("expected `name {`, `key: value` or `}`", "write each on a line of its own");
         if (path().size() + name.size() > 255)
             fail("the key is longer than corosync's 255 bytes", "look for a missing }");
         if (line.back() == '{') return open_section(name);
-        const std::string value = without_blanks(line.substr(end + 1));
+        const std::string value(trimmed(line.substr(end + 1)));
         if (path() == "nodelist.node")
             conf_.nodes.back().keys.values[name] = value;
         else

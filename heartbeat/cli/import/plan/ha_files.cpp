@@ -3,6 +3,7 @@
 #include "heartbeat/cli/import/plan/ha_files.hpp"
 
 #include "heartbeat/base/numbers.hpp"
+#include "heartbeat/base/trimmed.hpp"
 #include "heartbeat/base/words.hpp"
 #include "vmguard/domain/summary.hpp"
 #include "vmguard/proxmox/config/protection.hpp"
@@ -40,11 +41,6 @@ const char* file_name(HaFile file) {
     return file == HaFile::resources ? "resources.cfg"
            : file == HaFile::groups  ? "groups.cfg"
                                      : "rules.cfg";
-}
-
-std::string_view trimmed(std::string_view text) {
-    text.remove_prefix(std::min(text.find_first_not_of(spaces), text.size()));
-    return text.substr(0, text.find_last_not_of(spaces) + 1);
 }
 
 bool is_among(std::string_view text, std::string_view list) {
@@ -94,11 +90,11 @@ class SectionReader {
 
     void read(std::string_view line) {
         ++line_number_;
-        const std::string_view content = trimmed(line);
+        const std::string_view content = trimmed(line, spaces);
         if (line.empty()) return end_section();
         if (content.empty() || content.starts_with('#')) return;
         if (content.starts_with(byte_order_mark)) {
-            const std::string_view rest = trimmed(content.substr(byte_order_mark.size()));
+            const std::string_view rest = trimmed(content.substr(byte_order_mark.size()), spaces);
             if (rest.empty() || rest.starts_with('#')) return;
             is_in_section_ = true;
             return skip("the file begins with a byte order mark");
@@ -124,7 +120,8 @@ class SectionReader {
 
     void begin_section(std::string_view line) {
         const std::size_t colon = line.find(':');
-        const std::string_view name = colon == line.npos ? "" : trimmed(line.substr(colon + 1));
+        const std::string_view name =
+            colon == line.npos ? "" : trimmed(line.substr(colon + 1), spaces);
         if (name.empty() || name.find_first_of(spaces) != name.npos)
             return skip("it begins no section");
         is_in_section_ = true;
@@ -140,7 +137,7 @@ class SectionReader {
     void add_key(std::string_view line) {
         if (type_ == nullptr) return;
         const std::string key(line.substr(0, line.find_first_of(spaces)));
-        std::string_view value = trimmed(line.substr(key.size()));
+        std::string_view value = trimmed(line.substr(key.size()), spaces);
         if (!is_among(key, type_->required) && !is_among(key, type_->optional))
             return section_.unknown_keys.push_back(key);
         if (value.empty() && is_boolean_key(key)) value = "1";
