@@ -92,15 +92,7 @@ std::string harmless_text(std::string_view text) {
     text = text.substr(0, reply_text_bytes_max);
     if (std::all_of(text.begin(), text.end(), [](char c) { return c >= ' ' && c <= '~'; }))
         return std::string(text);
-    std::string cleaned;
-    while (!text.empty()) {
-        const std::size_t bytes = character_bytes(text);
-        const std::string_view character = text.substr(0, std::max<std::size_t>(bytes, 1));
-        cleaned +=
-            bytes == 0 || is_control_character(character) ? std::string_view("?") : character;
-        text.remove_prefix(character.size());
-    }
-    return cleaned;
+    return mask_controls(text);
 }
 
 class JsonReader final : public Fields {

@@ -1,23 +1,16 @@
 #include "heartbeat/base/printable.hpp"
 
+#include <boost/locale/utf.hpp>
+
 #include <algorithm>
 
 namespace inquest {
 
 std::size_t character_bytes(std::string_view text) {
-    const auto byte = [&](std::size_t i) { return static_cast<unsigned char>(text[i]); };
-    const unsigned char first = byte(0);
-    const std::size_t bytes = first < 0x80   ? 1
-                              : first < 0xc2 ? 0
-                              : first < 0xe0 ? 2
-                              : first < 0xf0 ? 3
-                              : first < 0xf5 ? 4
-                                             : 0;
-    if (bytes == 0 || bytes > text.size()) return 0;
-    for (std::size_t i = 1; i < bytes; ++i) {
-        if ((byte(i) & 0xc0) != 0x80) return 0;
-    }
-    return bytes;
+    namespace utf = boost::locale::utf;
+    auto next = text.begin();
+    const utf::code_point code = utf::utf_traits<char>::decode(next, text.end());
+    return utf::is_valid_codepoint(code) ? static_cast<std::size_t>(next - text.begin()) : 0;
 }
 
 bool is_control_character(std::string_view character) {
@@ -43,6 +36,17 @@ std::string escape_controls(std::string_view text, std::string_view kept) {
         text.remove_prefix(character.size());
     }
     return escaped;
+}
+
+std::string mask_controls(std::string_view text) {
+    std::string masked;
+    while (!text.empty()) {
+        const std::size_t bytes = character_bytes(text);
+        const std::string_view character = text.substr(0, std::max<std::size_t>(bytes, 1));
+        masked += bytes == 0 || is_control_character(character) ? std::string_view("?") : character;
+        text.remove_prefix(character.size());
+    }
+    return masked;
 }
 
 }  // namespace inquest

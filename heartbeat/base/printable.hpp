@@ -17,4 +17,7 @@ bool is_control_character(std::string_view character);
 /// broken bytes as `\ufffd`. The ASCII characters in `kept` stay.
 std::string escape_controls(std::string_view text, std::string_view kept = "");
 
+/// Writes control characters and broken bytes as `?`.
+std::string mask_controls(std::string_view text);
+
 }  // namespace inquest

@@ -40,18 +40,7 @@ std::string line(const Json& json) {
     return json.dump(-1, ' ', false, Json::error_handler_t::replace);
 }
 
-std::string clean(std::string_view text) {
-    text = text.substr(0, text_bytes_max);
-    std::string cleaned;
-    while (!text.empty()) {
-        const std::size_t bytes = character_bytes(text);
-        const std::string_view character = text.substr(0, std::max<std::size_t>(bytes, 1));
-        cleaned +=
-            bytes == 0 || is_control_character(character) ? std::string_view("?") : character;
-        text.remove_prefix(character.size());
-    }
-    return cleaned;
-}
+std::string clean(std::string_view text) { return mask_controls(text.substr(0, text_bytes_max)); }
 
 std::string text_of(const Json& object, const char* name) {
     const Json* value = field(object, name);

@@ -1,3 +1,3 @@
 inquest_module(inquest_wire_bytes
                USES inquest_base
-               LIBS PkgConfig::SODIUM nlohmann_json::nlohmann_json fmt::fmt)
+               LIBS PkgConfig::SODIUM fmt::fmt)
