@@ -1,35 +1,24 @@
 #include "vmguard/evidence/shares.hpp"
 
-#include "vmguard/storage/mount_path.hpp"
+#include "vmguard/storage/mount_table.hpp"
 
 #include <algorithm>
 #include <array>
-#include <sstream>
 
 namespace inquest::evidence {
 namespace {
 
 namespace fs = std::filesystem;
 using Kind = Share::Kind;
-
-struct Mount {
-    std::string device, root, point, type, source, options;
-};
+using Mount = storage::MountEntry;
 
 /// The last mount above the path hides the earlier ones.
 Mount mount_of(const fs::path& path, std::istream& mounts) {
     Mount found;
-    for (std::string line; std::getline(mounts, line);) {
-        Mount one;
-        std::string skipped;
-        std::istringstream(line) >> skipped >> skipped >> one.device >> one.root >> one.point;
-        const std::size_t dash = line.find(" - ");
-        one.point = storage::unescaped(one.point);
+    for (const Mount& one : storage::read_mounts(mounts)) {
         const bool is_above = one.point == "/" ? found.point.size() <= 1
                                                : (path.string() + "/").starts_with(one.point + "/");
-        if (dash == std::string::npos || !is_above) continue;
-        std::istringstream(line.substr(dash)) >> skipped >> one.type >> one.source >> one.options;
-        found = one;
+        if (is_above) found = one;
     }
     return found;
 }

@@ -3,6 +3,7 @@
 #include "heartbeat/base/descriptor.hpp"
 #include "heartbeat/base/shortage.hpp"
 #include "vmguard/storage/block_device.hpp"
+#include "vmguard/storage/mount_table.hpp"
 #include "vmguard/storage/pool_volume.hpp"
 #include "vmguard/storage/shared_file.hpp"
 
@@ -91,15 +92,11 @@ Identity path_identity(const std::string& path) {
 MountedStorage mounted_storage(std::istream& mounts, const std::string& numbers,
                                std::uint64_t mount_id) {
     MountedStorage found;
-    for (std::string line; std::getline(mounts, line);) {
-        std::string id, skipped, device, type, source, options;
-        std::istringstream(line) >> id >> skipped >> device;
-        const std::size_t dash = line.find(" - ");
-        if (device != numbers || dash == std::string::npos) continue;
-        std::istringstream(line.substr(dash)) >> skipped >> type >> source >> options;
-        const std::string name = mount_name(type, source, options);
-        if (!type.starts_with("nfs")) return {name};
-        if (found.name.empty() || id == std::to_string(mount_id)) found.name = name;
+    for (const MountEntry& mount : read_mounts(mounts)) {
+        if (mount.device != numbers) continue;
+        const std::string name = mount_name(mount.type, mount.source, mount.options);
+        if (!mount.type.starts_with("nfs")) return {name};
+        if (found.name.empty() || mount.id == mount_id) found.name = name;
         if (std::count(found.all_names.begin(), found.all_names.end(), name) == 0)
             found.all_names.push_back(name);
     }

@@ -1,11 +1,10 @@
 #include "vmguard/storage/storage_name.hpp"
 
-#include "vmguard/storage/mount_path.hpp"
+#include "vmguard/storage/mount_table.hpp"
 
 #include <algorithm>
 #include <array>
 #include <map>
-#include <sstream>
 #include <string_view>
 
 namespace inquest::storage {
@@ -14,26 +13,6 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr int links_followed_max = 8;
-
-struct MountedSystem {
-    std::uint32_t id = 0;
-    std::string type;
-};
-
-/// The topmost file system at each mount point.
-std::map<fs::path, MountedSystem> mount_types(std::istream& mounts) {
-    std::map<fs::path, MountedSystem> types;
-    for (std::string line; std::getline(mounts, line);) {
-        std::string skipped, point, type;
-        std::uint32_t id = 0;
-        std::istringstream(line) >> id >> skipped >> skipped >> skipped >> point;
-        const std::size_t dash = line.find(" - ");
-        if (dash == std::string::npos) continue;
-        std::istringstream(line.substr(dash)) >> skipped >> type;
-        types[unescaped(point)] = {id, type};
-    }
-    return types;
-}
 
 bool is_local_type(std::string_view type) {
     constexpr std::array local{"ext4", "ext3", "xfs", "btrfs", "zfs", "tmpfs", "overlay", "f2fs"};
@@ -46,8 +25,7 @@ std::string device_storage(const fs::path& device) {
     return is_volume ? folder : device;
 }
 
-NamedStorage name_in(const std::map<fs::path, MountedSystem>& types, const fs::path& path,
-                     int links) {
+NamedStorage name_in(const std::map<fs::path, MountEntry>& types, const fs::path& path, int links) {
     if (path.string().starts_with("/dev/")) return {device_storage(path), true};
     fs::path walked, point = "/";
     bool is_local = true;
@@ -66,14 +44,16 @@ NamedStorage name_in(const std::map<fs::path, MountedSystem>& types, const fs::p
     }
     // The storage is not mounted here, or the file is local.
     if (point == "/") return {path.parent_path()};
-    const MountedSystem& system = types.at(point);
+    const MountEntry& system = types.at(point);
     return {point, system.type == "gfs2" || system.type == "ocfs2", system.id};
 }
 
 }  // namespace
 
 NamedStorage name_storage(const fs::path& path, std::istream& mounts) {
-    return name_in(mount_types(mounts), path.lexically_normal(), links_followed_max);
+    std::map<fs::path, MountEntry> topmost;
+    for (const MountEntry& mount : read_mounts(mounts)) topmost[mount.point] = mount;
+    return name_in(topmost, path.lexically_normal(), links_followed_max);
 }
 
 }  // namespace inquest::storage

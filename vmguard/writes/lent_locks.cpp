@@ -2,12 +2,12 @@
 
 #include "heartbeat/base/descriptor.hpp"
 #include "heartbeat/base/files/other_process.hpp"
+#include "vmguard/storage/mount_table.hpp"
 #include "vmguard/writes/image_locks.hpp"
 #include "vmguard/writes/open_disks.hpp"
 
 #include <fcntl.h>
 #include <fstream>
-#include <sstream>
 #include <unistd.h>
 
 namespace inquest::writes {
@@ -28,12 +28,10 @@ bool takes_lent_lock(std::istream& info, std::istream& mounts) {
     for (std::string word; mount.empty() && info >> word;) {
         if (word == "mnt_id:") info >> mount;
     }
-    for (std::string line; std::getline(mounts, line);) {
-        const std::size_t dash = line.find(" - ");
-        if (!line.starts_with(mount + " ") || dash == std::string::npos) continue;
-        std::string type;
-        std::istringstream(line.substr(dash + 2)) >> type;
-        return !type.starts_with("nfs") && !type.starts_with("smb") && type != "cifs";
+    for (const storage::MountEntry& one : storage::read_mounts(mounts)) {
+        if (std::to_string(one.id) == mount)
+            return !one.type.starts_with("nfs") && !one.type.starts_with("smb") &&
+                   one.type != "cifs";
     }
     return false;
 }
