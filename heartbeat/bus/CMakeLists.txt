@@ -1,3 +1,3 @@
 inquest_module(inquest_bus
                USES inquest_threads inquest_wire
-               LIBS PkgConfig::KNET PkgConfig::SODIUM fmt::fmt ${CMAKE_DL_LIBS})
+               LIBS asio PkgConfig::KNET PkgConfig::SODIUM fmt::fmt ${CMAKE_DL_LIBS})

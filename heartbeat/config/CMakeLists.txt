@@ -1,4 +1,4 @@
 # toml++ is used as headers alone, so that the sanitizers see into it.
 inquest_module(inquest_config COLD
                USES inquest_core_cluster
-               LIBS PkgConfig::SODIUM fmt::fmt)
+               LIBS asio PkgConfig::SODIUM fmt::fmt)

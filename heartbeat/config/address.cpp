@@ -1,30 +1,23 @@
 #include "heartbeat/config/address.hpp"
 
 #include "heartbeat/base/assert.hpp"
+#include "heartbeat/base/ip_address.hpp"
 #include "heartbeat/base/numbers.hpp"
 
 #include <algorithm>
-#include <arpa/inet.h>
-#include <array>
-#include <netinet/in.h>
 
 namespace inquest::config {
 namespace {
 
-/// Why `address` (host order) is no host's own; nullptr where it is.
-const char* unusable(in_addr_t address) {
-    if (address >> 24 == 0) return " is the unspecified address";
-    if (address >> 28 == 0xe) return " is a multicast address";
-    if (address >> 28 == 0xf) return " is reserved or broadcast";
-    return nullptr;
-}
-
-const char* unusable(const in6_addr& address) {
-    if (IN6_IS_ADDR_UNSPECIFIED(&address)) return " is the unspecified address";
-    if (IN6_IS_ADDR_MULTICAST(&address)) return " is a multicast address";
-    if (IN6_IS_ADDR_LINKLOCAL(&address)) return " is valid on its own link only";
-    if (IN6_IS_ADDR_V4MAPPED(&address)) return " is an IPv4-mapped IPv6 address";
-    return nullptr;
+/// Why `address` cannot be a host's own; nullptr if it can.
+const char* unusable(const IpAddress& address) {
+    if (address.is_unspecified() || (address.is_v4() && address.to_v4().to_uint() >> 24 == 0))
+        return " is the unspecified address";
+    if (address.is_multicast()) return " is a multicast address";
+    if (address.is_v4())
+        return address.to_v4().to_uint() >> 28 == 0xf ? " is reserved or broadcast" : nullptr;
+    if (address.to_v6().is_link_local()) return " is valid on its own link only";
+    return address.to_v6().is_v4_mapped() ? " is an IPv4-mapped IPv6 address" : nullptr;
 }
 
 /// A number without a sign or leading zeros; 0: it is none, or above `max`.
@@ -102,22 +95,8 @@ tl::expected<Address, AddressProblem> parse_address(std::string_view written) {
             AddressProblem{shown + " is not a slot of a disk", "write \"slot-1\" to \"slot-64\""});
     }
     if (written.starts_with(interface_word)) return parse_interface(written);
-    const std::string terminated(written);
-    std::array<char, INET6_ADDRSTRLEN> canonical{};
-    in_addr ipv4{};
-    in6_addr ipv6{};
-    const char* why = nullptr;
-    Family family = Family::ipv4;
-    // inet_pton stops at a zero byte, and TOML can write one.
-    const bool whole = written.find('\0') == std::string_view::npos;
-    if (whole && inet_pton(AF_INET, terminated.c_str(), &ipv4) == 1) {
-        why = unusable(ntohl(ipv4.s_addr));
-        inet_ntop(AF_INET, &ipv4, canonical.data(), canonical.size());
-    } else if (whole && inet_pton(AF_INET6, terminated.c_str(), &ipv6) == 1) {
-        family = Family::ipv6;
-        why = unusable(ipv6);
-        inet_ntop(AF_INET6, &ipv6, canonical.data(), canonical.size());
-    } else {
+    const auto ip = parse_ip(written);
+    if (!ip) {
         const bool prefixed = written.find('/') != std::string_view::npos;
         return tl::unexpected(AddressProblem{
             shown + " is not an address",
@@ -125,11 +104,11 @@ tl::expected<Address, AddressProblem> parse_address(std::string_view written) {
                 ? "leave out the prefix length, for example \"192.0.2.1\""
                 : "write an IPv4 or IPv6 address, for example \"192.0.2.1\" or \"2001:db8::1\""});
     }
-    if (why != nullptr) {
+    if (const char* why = unusable(*ip)) {
         return tl::unexpected(
             AddressProblem{shown + why, "write the node's own address on the path"});
     }
-    return Address{canonical.data(), family};
+    return Address{ip->to_string(), ip->is_v4() ? Family::ipv4 : Family::ipv6};
 }
 
 std::optional<AddressProblem> address_mismatch(const Address& address, PathKind kind) {

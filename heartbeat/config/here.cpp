@@ -1,5 +1,7 @@
 #include "heartbeat/config/here.hpp"
 
+#include "heartbeat/base/ip_address.hpp"
+
 #include <algorithm>
 #include <arpa/inet.h>
 #include <array>
@@ -12,20 +14,6 @@
 
 namespace inquest::config {
 namespace {
-
-std::optional<std::string> address_text(const sockaddr* address) {
-    std::array<char, INET6_ADDRSTRLEN> text{};
-    if (address == nullptr) return std::nullopt;
-    if (address->sa_family == AF_INET) {
-        const auto* ipv4 = reinterpret_cast<const sockaddr_in*>(address);
-        return inet_ntop(AF_INET, &ipv4->sin_addr, text.data(), text.size());
-    }
-    if (address->sa_family == AF_INET6) {
-        const auto* ipv6 = reinterpret_cast<const sockaddr_in6*>(address);
-        return inet_ntop(AF_INET6, &ipv6->sin6_addr, text.data(), text.size());
-    }
-    return std::nullopt;
-}
 
 using Here = std::vector<LocalAddress>;
 
@@ -116,9 +104,10 @@ Result<std::vector<LocalAddress>> addresses_here() {
     std::vector<LocalAddress> here;
     for (const ifaddrs* entry = list; entry != nullptr; entry = entry->ifa_next) {
         const std::string label = entry->ifa_name;  // "eth0:1" for an alias
-        if (auto text = address_text(entry->ifa_addr))
-            here.push_back({label.substr(0, label.find(':')), *text,
-                            address_text(entry->ifa_netmask).value_or("")});
+        const auto mask = ip_of(entry->ifa_netmask);
+        if (const auto ip = ip_of(entry->ifa_addr))
+            here.push_back(
+                {label.substr(0, label.find(':')), ip->to_string(), mask ? mask->to_string() : ""});
     }
     return here;
 }

@@ -1,8 +1,7 @@
 #include "heartbeat/config/http_endpoint.hpp"
 
-#include <arpa/inet.h>
-#include <charconv>
-#include <netinet/in.h>
+#include "heartbeat/base/ip_address.hpp"
+#include "heartbeat/base/numbers.hpp"
 
 namespace inquest::config {
 
@@ -10,24 +9,16 @@ std::optional<HttpEndpoint> parse_http_endpoint(std::string_view written) {
     const std::size_t colon = written.rfind(':');
     if (colon == std::string_view::npos) return std::nullopt;
     std::string_view address = written.substr(0, colon);
-    const std::string_view port = written.substr(colon + 1);
+    const std::uint16_t port = parse_number<std::uint16_t>(written.substr(colon + 1)).value_or(0);
     const bool in_brackets = address.starts_with('[') && address.ends_with(']');
     if (in_brackets) address = address.substr(1, address.size() - 2);
-
-    HttpEndpoint endpoint{std::string(address), 0};
-    in6_addr ignored{};
-    const int family = in_brackets ? AF_INET6 : AF_INET;
-    if (::inet_pton(family, endpoint.address.c_str(), &ignored) != 1) return std::nullopt;
-    const char* const end = port.data() + port.size();
-    const auto read = std::from_chars(port.data(), end, endpoint.port);
-    if (read.ec != std::errc() || read.ptr != end || endpoint.port == 0) return std::nullopt;
-    return endpoint;
+    const auto ip = parse_ip(address);
+    if (!ip || ip->is_v6() != in_brackets || port == 0) return std::nullopt;
+    return HttpEndpoint{std::string(address), port};
 }
 
 std::string to_text(const HttpEndpoint& endpoint) {
-    const bool is_ipv6 = endpoint.address.find(':') != std::string::npos;
-    const std::string address = is_ipv6 ? "[" + endpoint.address + "]" : endpoint.address;
-    return address + ":" + std::to_string(endpoint.port);
+    return endpoint_text(endpoint.address, endpoint.port);
 }
 
 }  // namespace inquest::config

@@ -1,3 +1,3 @@
 inquest_module(inquest_paths
                USES inquest_service inquest_threads inquest_wire
-               LIBS fmt::fmt)
+               LIBS asio fmt::fmt)

@@ -1,28 +1,18 @@
 #include "heartbeat/paths/endpoint.hpp"
 
-#include <arpa/inet.h>
-#include <array>
+#include "heartbeat/base/ip_address.hpp"
+
 #include <cerrno>
 #include <cstring>
 
 namespace inquest::paths {
 
 Result<Endpoint> Endpoint::parse(std::string_view address, std::uint16_t port) {
-    const std::string text(address);
+    const auto parsed = parse_socket_address(address, port);
+    if (!parsed) return failed(EINVAL);
     Endpoint endpoint;
-    Storage& storage = endpoint.storage_;
-    if (::inet_pton(AF_INET, text.c_str(), &storage.v4.sin_addr) == 1) {
-        storage.v4.sin_family = AF_INET;
-        storage.v4.sin_port = htons(port);
-        return endpoint;
-    }
-    storage.v6 = {};
-    if (::inet_pton(AF_INET6, text.c_str(), &storage.v6.sin6_addr) == 1) {
-        storage.v6.sin6_family = AF_INET6;
-        storage.v6.sin6_port = htons(port);
-        return endpoint;
-    }
-    return failed(EINVAL);
+    std::memcpy(endpoint.data(), &*parsed, capacity());
+    return endpoint;
 }
 
 std::uint16_t Endpoint::port() const {
@@ -32,17 +22,11 @@ std::uint16_t Endpoint::port() const {
 }
 
 std::string Endpoint::address() const {
-    std::array<char, INET6_ADDRSTRLEN> text{};
-    const void* bytes = family() == AF_INET ? static_cast<const void*>(&storage_.v4.sin_addr)
-                                            : static_cast<const void*>(&storage_.v6.sin6_addr);
-    if (::inet_ntop(family(), bytes, text.data(), text.size()) == nullptr) return {};
-    return text.data();
+    const auto ip = ip_of(data());
+    return ip ? ip->to_string() : "";
 }
 
-std::string Endpoint::text() const {
-    const std::string shown = family() == AF_INET6 ? '[' + address() + ']' : address();
-    return shown + ':' + std::to_string(port());
-}
+std::string Endpoint::text() const { return endpoint_text(address(), port()); }
 
 socklen_t Endpoint::size() const {
     if (family() == AF_INET) return sizeof(sockaddr_in);

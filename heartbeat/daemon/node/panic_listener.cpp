@@ -1,12 +1,12 @@
 #include "heartbeat/daemon/node/panic_listener.hpp"
 
 #include "heartbeat/base/descriptor.hpp"
+#include "heartbeat/base/ip_address.hpp"
 #include "heartbeat/base/service/clocks.hpp"
 #include "heartbeat/netconsole/message.hpp"
 
 #include <fmt/format.h>
 
-#include <arpa/inet.h>
 #include <array>
 #include <cerrno>
 #include <chrono>
@@ -54,14 +54,10 @@ std::uint16_t port_of(const SocketAddress& address) {
 }
 
 std::optional<MemberId> member_at(const config::HostConfig& config, const SocketAddress& address) {
-    std::array<char, INET6_ADDRSTRLEN> text{};
-    if (address.any.sa_family == AF_INET)
-        ::inet_ntop(AF_INET, &address.ipv4.sin_addr, text.data(), text.size());
-    else if (IN6_IS_ADDR_V4MAPPED(&address.ipv6.sin6_addr))
-        ::inet_ntop(AF_INET, &address.ipv6.sin6_addr.s6_addr[12], text.data(), text.size());
-    else
-        ::inet_ntop(AF_INET6, &address.ipv6.sin6_addr, text.data(), text.size());
-    const std::string_view source = text.data();
+    IpAddress ip = ip_of(&address.any).value_or(IpAddress());
+    if (ip.is_v6() && ip.to_v6().is_v4_mapped())
+        ip = make_address_v4(boost::asio::ip::v4_mapped, ip.to_v6());
+    const std::string source = ip.to_string();
     for (const config::Endpoint& endpoint : config.endpoints) {
         if (endpoint.address.text == source) return endpoint.member;
     }
