@@ -57,19 +57,6 @@ function standing({ severity, since, mute }, now) {
     return mute ? `muted by ${mute.person}, ends ${moment(mute.until, now)}; ${age}` : age;
 }
 
-/** @type {(item: Item, view: View | null) => string} */
-function impact_of(item, view) {
-    if (item.code !== 'no-quorum' || !view?.status.armed) return item.impact;
-    const at_risk = view.vms.filter(
-        (vm) =>
-            vm.owner === item.node && vm.state === 'running' && vm.on_isolation !== 'keep-running',
-    );
-    const seconds = Math.ceil((view.status.lease_remaining_ms ?? 0) / 1000);
-    if (seconds <= 0 || at_risk.length === 0)
-        return `${item.node} starts no guarded VM until the quorum returns.`;
-    return `Unless the quorum returns, ${item.node} halts ${plural(at_risk.length, 'VM')} within ${seconds} s.`;
-}
-
 const make_row = () =>
     element(
         'li',
@@ -105,7 +92,7 @@ function show_item(row, item, now, view) {
     ]);
     const failover = view && failover_of(item, view);
     rebuild(steps, failover, () => failover && failover_parts(failover));
-    rebuild(impact, impact_of(item, view), () => prose(impact_of(item, view)));
+    rebuild(impact, item.impact, () => prose(item.impact));
     const reason =
         item.cause &&
         `${failover && item.code !== 'node-lost' ? 'Fencing' : 'Cause'}: ${sentence(item.cause)}`;

@@ -25,6 +25,7 @@
 #include "heartbeat/cli/text/lldp.hpp"
 #include "heartbeat/cli/text/subnet_managers.hpp"
 #include "heartbeat/config/files.hpp"
+#include "heartbeat/health/checks.hpp"
 #include "heartbeat/health/host/asking.hpp"
 #include "heartbeat/health/host/machine.hpp"
 #include "heartbeat/watchdog/trust.hpp"
@@ -33,6 +34,7 @@
 #include <chrono>
 #include <cstdlib>
 #include <unistd.h>
+#include <utility>
 #include <vector>
 
 namespace inquest::cli {
@@ -74,21 +76,6 @@ void add_subnet_managers(const api::Paths& paths, api::Checks& checks) {
     add_rows(checks, subnet_manager_checks(paths, saquery));
 }
 
-void add_fence_device_checks(const config::HostConfig& host, const api::Status& status,
-                             api::Checks& checks) {
-    if (host.cluster.devices.empty()) return;
-    for (const api::ContradictedDevice& one : status.contradicted) {
-        const bool was_false = one.evidence == Contradiction::Evidence::false_fence;
-        checks.push_back({"fencing of " + one.node, api::Check::warning, one.what, one.remedy,
-                          was_false ? "false-fence" : "fence-device-wrong"});
-    }
-    for (const api::CutOffMachine& one : status.removed_machines)
-        checks.push_back({"fencing of " + one.node, api::Check::warning, one.what, one.remedy,
-                          "removed-machine"});
-    add_rows(checks, false_power_offs(status, host.cluster.devices));
-    add_rows(checks, bmc_loss_warnings(host, status));
-}
-
 /// inquestd has read node.toml at its start, and does not know of a later `trusted_because`.
 void advise_reboot_for_trust(api::Checks& checks) {
     for (api::Check& check : checks) {
@@ -123,20 +110,20 @@ std::vector<std::string> hosts_of_guests(const ClusterConfig& cluster) {
     return names;
 }
 
-void add_checks_with_daemon(const Command& command, const api::Status& status,
+void add_checks_with_daemon(const Command& command, const health::Answers& answers,
                             api::Checks& checks) {
+    const api::Status& status = answers.status;
     add_listener_check(command.etc, checks);
     if (const auto host = config::read_folder(command.etc)) {
         if (is_trusted_after_reboot(*host, status)) advise_reboot_for_trust(checks);
-        add_fence_device_checks(*host, status, checks);
+        add_rows(checks, false_power_offs(status, host->cluster.devices));
+        add_rows(checks, bmc_loss_warnings(*host, status));
         add_rows(checks, missing_member_checks(hosts_of_guests(host->cluster)));
     }
     if (is_ordinary_user(command.etc)) return;
     add_notify_checks(command, checks);
-    if (const auto paths = api::ask<api::Paths>(command.run)) {
-        add_switches(*paths, checks);
-        add_subnet_managers(*paths, checks);
-    }
+    add_switches(answers.paths, checks);
+    add_subnet_managers(answers.paths, checks);
     add_ceph_checks(command, checks);
     add_migration_checks(command, checks);
     importing::add_unfinished_check(command, checks);
@@ -144,12 +131,20 @@ void add_checks_with_daemon(const Command& command, const api::Status& status,
         checks.push_back({"BMC port", api::Check::ok, shared});
 }
 
-/// A daemon before release 0.5 refuses the request as wrong usage.
-void share_checks(const Command& command, const api::HostReport& report) {
-    const auto taken =
-        api::ask_text(command.run, {.verb = wire::Verb::checked, .findings = api::to_json(report)});
-    if (!taken && taken.error().exit != wire::Exit::usage)
-        say("note: the cluster's list lacks this check: " + clean(taken.error().error.why) + "\n");
+/// Root's probes replace the last ones, in this list and in that of inquestd.
+health::Assessment assess_with_probes(const Command& command, health::Answers& answers,
+                                      const api::Checks& probes) {
+    if (::geteuid() == 0) {
+        const api::HostReport report = checked_report(probes, answers.status.node);
+        answers.findings.checked = report.findings;
+        answers.findings.check_age = Duration::zero();
+        const auto taken = api::ask_text(
+            command.run, {.verb = wire::Verb::checked, .findings = api::to_json(report)});
+        if (!taken)
+            say("note: the cluster's list lacks this check: " + clean(taken.error().error.why) +
+                "\n");
+    }
+    return health::assess({answers.status, answers.vms, answers.paths, answers.findings});
 }
 
 /// The counters keep the daemon's own fields.
@@ -185,28 +180,20 @@ wire::Exit run_doctor(const Command& command) {
     api::Checks checks = checks_without_daemon(command, of_files);
     // After one request has failed, no other one waits for inquestd.
     const auto reply = api::ask<api::Doctor>(command.run);
-    const auto status =
-        reply.and_then([&](const auto&) { return api::ask<api::Status>(command.run); });
+    auto answers = reply.and_then([&](const auto&) { return health::ask_all(command.run); });
     auto doctor = reply.value_or(api::Answer<api::Doctor>{});
     add_rows(checks, doctor.checks);
-    if (status) {
-        add_checks_with_daemon(command, *status, checks);
-    } else {
-        const wire::ErrorMessage& error = status.error().error;
-        checks.push_back({"inquestd", api::Check::failed, error.what + ": " + error.why,
-                          error.remedy, "daemon-silent"});
-    }
+    if (answers) add_checks_with_daemon(command, *answers, checks);
     add_rows(checks, watchdog_checks(command.etc, command.state));
-    complete_codes(checks, status.value_or(api::Answer<api::Status>{}));
-    if (status && ::geteuid() == 0) share_checks(command, checked_report(checks, status->node));
+    const api::Status status = answers ? api::Status(answers->status) : api::Status{};
+    complete_codes(checks, status);
 
-    const auto survey = status.and_then([&](const auto&) { return health::survey(command.run); });
     const std::string node = of_files.node.empty() ? "this node" : of_files.node;
-    const api::Health list =
-        survey ? survey->list
-               : health::assess_silence(node, wall_phrase(wall_now()), survey.error().error).list;
-    point_to_causes(checks, list);
-    doctor.checks = std::move(checks);
+    const health::Assessment assessment =
+        answers ? assess_with_probes(command, *answers, checks)
+                : health::assess_silence(node, wall_phrase(wall_now()), answers.error().error);
+    const api::Health& list = assessment.list;
+    doctor.checks = health::judged_checks(std::move(checks), status, assessment);
     if (command.json)
         print(doctor_json(doctor, list));
     else if (!command.life.guided)

@@ -28,20 +28,22 @@ std::string first_of(std::vector<std::string> clauses) {
     return join(clauses, "; ");
 }
 
-std::vector<Finding> seen_here(const Replies& replies) {
-    Raised raise{replies.findings.machine};
+Raised seen_here(const Replies& replies) {
+    Raised raise{replies.status.node, replies.findings.machine};
     raise.all.insert(raise.all.end(), replies.findings.checked.begin(),
                      replies.findings.checked.end());
     check_own_node(replies, raise);
-    if (replies.status.removed) return raise.all;
+    if (replies.status.removed) return raise;
     check_nodes(replies, raise);
     check_network(replies, raise);
     check_bonds(replies, raise);
     check_vms(replies, raise);
-    if (replies.status.isolated || !replies.status.quorate) return raise.all;
+    const std::size_t known_without_quorum = raise.all.size();
     check_fencing(replies, raise);
     check_reserves(replies, raise);
-    return raise.all;
+    // Without a quorum these may be outdated, so only `doctor` shows them.
+    if (replies.status.isolated || !replies.status.quorate) raise.all.resize(known_without_quorum);
+    return raise;
 }
 
 /// Loss from one peer may lie at either end, because the warnings rise and clear one by one.
@@ -184,11 +186,12 @@ Assessment assess(const Replies& replies) {
     const api::Status& status = replies.status;
     const Wall now =
         std::chrono::floor<std::chrono::seconds>(parse_wall(status.time).value_or(Wall{}));
-    const std::vector<Finding> own = seen_here(replies);
-    std::vector<Dated> all = merged(replies, own, now);
+    Raised own = seen_here(replies);
+    std::vector<Dated> all = merged(replies, own.all, now);
     Assessment result{
         .list = {.cluster = status.cluster, .node = status.node, .time = status.time},
-        .report = report_of(status.node, own, add_onsets(replies.findings, all), now)};
+        .report = report_of(status.node, own.all, add_onsets(replies.findings, all), now),
+        .checks = std::move(own.checks)};
     std::erase_if(all, [&](const Dated& one) { return now - one.since < one.row->settles; });
     result.report.ends = path_ends(replies.paths);
     result.report.lost_uplinks = replies.findings.lost_uplinks;
@@ -213,10 +216,13 @@ Assessment assess_silence(const std::string& node, const std::string& time,
                                      .cause = error.what + ": " + error.why,
                                      .remedy = remedy,
                                      .since = time});
-    Assessment result{.list = {.node = node, .time = time}};
+    Assessment result{.list = {.node = node, .time = time},
+                      .checks = {check_of("inquestd", finding, node)}};
     fill_list({{finding, &row_of(finding), {}, true}}, result);
     return result;
 }
+
+bool describes_outage(const api::Item& item) { return !item.impact.empty() && !item.vms.empty(); }
 
 std::string effects_of(const api::Item& item) {
     std::vector<std::string> clauses;
@@ -226,7 +232,7 @@ std::string effects_of(const api::Item& item) {
         const bool goes_without_saying =
             ((row_of(item).is & (away | alone)) != 0 && (row.is & closed) != 0) ||
             has_code(effect, "power-cut-no-failover");
-        const bool is_in_impact = !item.impact.empty() && row.told == Told::outage;
+        const bool is_in_impact = describes_outage(item) && row.told == Told::outage;
         if (effect.severity != Severity::advice && !goes_without_saying && !is_in_impact)
             clauses.push_back(effect.what);
     }
@@ -234,7 +240,7 @@ std::string effects_of(const api::Item& item) {
 }
 
 std::string summary_of(const api::Item& item) {
-    const std::string more = item.impact.empty() ? effects_of(item) : item.impact;
+    const std::string more = describes_outage(item) ? item.impact : effects_of(item);
     return more.empty() ? item.what : item.what + " (" + more + ")";
 }
 

@@ -2,6 +2,7 @@
 // shows this list, and judges nothing itself.
 #pragma once
 
+#include "heartbeat/api/check.hpp"
 #include "heartbeat/api/findings.hpp"
 #include "heartbeat/api/paths.hpp"
 #include "heartbeat/api/status.hpp"
@@ -29,6 +30,8 @@ struct Assessment {
     api::Severity check = api::Severity::ok;
     /// For the other nodes, with the onsets of all current topics.
     api::HostReport report{};
+    /// The rows that the rules add to `inquest doctor` on this node. checks.hpp completes them.
+    api::Checks checks{};
 };
 
 Assessment assess(const Replies& replies);
@@ -39,6 +42,9 @@ Assessment assess_silence(const std::string& node, const std::string& time,
 
 /// This node has a quorum, a coordinator and a lease, so its list is that of the cluster.
 bool is_in_cluster(const api::Status& status);
+
+/// Its impact says what becomes of VMs that are down.
+bool describes_outage(const api::Item& item);
 
 /// "n3 is in maintenance (no other node can take web)": an item and its effects in one clause.
 std::string summary_of(const api::Item& item);

@@ -20,6 +20,7 @@ void check_bonds(const Replies& replies, Raised& raise) {
             raise("bond-no-trunk", finding).what = bond->name + " does not reach all nodes";
         else
             raise("bond-on-bad-leg", finding).what = bond->name + " runs on a broken leg";
+        raise.show_last(bond->name).what = bond->trouble->what;
     }
 }
 

@@ -55,21 +55,25 @@ std::string device_failures(const api::Status& status, const std::string& node,
 }
 
 void check_probes(const api::Status& status, Raised& raise) {
-    std::set<std::pair<std::string, std::string>> failing, off;
+    std::set<std::pair<std::string, std::string>> failing, failing_here, off;
     for (const api::FenceProbe& probe : status.fence) {
         if (!is_current(status, probe)) continue;
+        if (has_failed(probe) && probe.from == status.node)
+            failing_here.emplace(probe.node, probe.device);
         if (has_failed(probe))
             failing.emplace(probe.node, probe.device);
         else if (probe.power == wire::PowerReply::off && !probe.outdated &&
                  is_running(status, probe.node) && !is_contradicted(status, probe.node))
             off.emplace(probe.node, probe.device);
     }
-    for (const auto& [node, device] : failing)
+    for (const auto& [node, device] : failing) {
         raise("fence-device-failed", {.subject = device,
                                       .node = node,
                                       .what = "the fence device " + device + " does not work",
                                       .cause = device_failures(status, node, device),
                                       .remedy = repair_remedy(node)});
+        if (failing_here.contains({node, device})) raise.show_last("fencing");
+    }
     for (const auto& [node, device] : off)
         raise("fence-device-says-off",
               {.subject = fmt::format("{}/{}", node, device),
@@ -94,12 +98,15 @@ void check_proofs(const api::Status& status, Raised& raise) {
             raise("fence-device-wrong", finding).what = one.device + " may not switch " + one.node;
         else
             raise("fence-device-wrong", finding);
+        raise.show_last("fencing of " + one.node).what = one.what;
     }
-    for (const api::CutOffMachine& one : status.removed_machines)
+    for (const api::CutOffMachine& one : status.removed_machines) {
         raise("removed-machine", {.subject = one.node,
                                   .what = "the removed machine " + one.node + " is not proven off",
                                   .cause = one.what,
                                   .remedy = one.remedy});
+        raise.show_last("fencing of " + one.node).what = one.what;
+    }
 }
 
 /// Empty: it would be fenced, or the cluster only observes.

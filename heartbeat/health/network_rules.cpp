@@ -7,6 +7,7 @@
 #include <map>
 #include <set>
 #include <string>
+#include <vector>
 
 namespace inquest::health {
 namespace {
@@ -38,14 +39,38 @@ void check_local_end(const std::string& self, const api::Path& path, Raised& rai
                                .cause = leg.reason + ", on " + self,
                                .remedy = "Check its cable and its switch port."});
     }
-    for (const api::PathPeer& peer : path.peers) {
-        if (peer.state == PathState::fresh && peer.bus && !peer.bus->up)
-            raise("bus-down",
-                  {.subject = path.name,
-                   .what = "the ledger's messages do not pass on " + path.name,
-                   .cause = self + " hears " + peer.name + ", but has no connection to it",
-                   .remedy = "Allow UDP port 7741 in the firewalls of those nodes."});
+}
+
+bool is_heard_on_any_path(const api::Peer& peer) {
+    return peer.relayed || std::ranges::any_of(peer.paths, [](const api::PeerPath& path) {
+               return path.state == PathState::fresh;
+           });
+}
+
+/// The bus is at fault only where heartbeats pass. Elsewhere its row follows the path or the node.
+void check_bus(const api::Status& status, const api::Path& path, Raised& raise) {
+    std::vector<std::string> down;
+    Finding cause;
+    bool any_runs = false;
+    for (const api::PathPeer& end : path.peers) {
+        if (!end.bus || end.bus->up) continue;
+        down.push_back(end.name);
+        const api::Peer* peer = find_peer(status, end.name);
+        const bool has_left = peer == nullptr || peer->verdict == Verdict::left;
+        any_runs = any_runs || (!has_left && is_heard_on_any_path(*peer));
+        if (end.state != PathState::fresh) continue;
+        raise("bus-down",
+              {.subject = path.name,
+               .what = "the ledger's messages do not pass on " + path.name,
+               .cause = status.node + " hears " + end.name + ", but has no connection to it",
+               .remedy = "Allow UDP port 7741 in the firewalls of those nodes."});
+        if (!has_left) cause = raise.all.back();
     }
+    if (down.empty()) return;
+    if (cause.code.empty())
+        cause = any_runs ? finding_of("path-down", {.subject = path.name})
+                         : finding_of("node-lost", {.subject = down.front()});
+    raise.show("bus on " + path.name, cause).what = "no connection to " + join(down, ", ");
 }
 
 void check_warning(const api::Status& status, const api::PathWarning& warning, Raised& raise) {
@@ -61,6 +86,7 @@ void check_warning(const api::Status& status, const api::PathWarning& warning, R
     } else {
         raise("path-unreliable", std::move(finding));
     }
+    raise.show_last((warning.port.empty() ? subject : warning.port) + " " + warning.cause.text());
 }
 
 /// No cable explains that one peer comes and goes on all of its paths.
@@ -96,35 +122,46 @@ void check_quality(const api::Status& status, Raised& raise) {
     for (const api::PathWarning& warning : status.path_warnings)
         check_warning(status, warning, raise);
     check_flapping(status, raise);
-    for (const api::SharedPath& shared : status.shared_paths)
+    for (const api::SharedPath& shared : status.shared_paths) {
         raise("paths-share-a-part", {.subject = shared.name,
                                      .node = self,
                                      .what = shared.name + " can fail together",
                                      .cause = "on " + self + ", " + shared.what,
                                      .remedy = shared.remedy});
+        raise.show_last(shared.name).what = shared.what;
+    }
 }
 
 }  // namespace
 
-void check_network(const Replies& replies, Raised& raise) {
-    const api::PathMatrix& matrix = replies.status.matrix;
-    if (matrix.path_faults) {
-        for (const api::MatrixFault& fault : *matrix.path_faults)
-            raise("path-down", {.subject = fault.path,
-                                .node = fault.node,
-                                .what = "the path " + fault.path + " is down",
-                                .cause = fault.what});
-    } else {
-        // A daemon before release 0.5 has only sentences.
-        for (const std::string& fault : matrix.faults)
-            raise("path-down", {.what = join(matrix.faults, ", "),
-                                .cause = fault,
-                                .remedy = "Check its switch and cables; `inquest status --matrix` "
-                                          "shows who hears whom."});
+std::vector<std::string> silent_peers(const api::Status& status, const std::string& path) {
+    std::vector<std::string> running;
+    std::vector<std::string> all;
+    bool hears_any = false;
+    for (const api::Peer& peer : status.peers) {
+        if (peer.verdict == Verdict::left || peer.verdict == Verdict::fenced) continue;
+        const auto end = std::ranges::find(peer.paths, path, &api::PeerPath::name);
+        if (end == peer.paths.end()) continue;
+        hears_any = hears_any || end->state == PathState::fresh;
+        if (end->state != PathState::silent) continue;
+        const bool runs = is_heard_on_any_path(peer);
+        if (runs) running.push_back(peer.name);
+        if (runs || end->age) all.push_back(peer.name);
     }
+    return hears_any ? running : all;
+}
+
+void check_network(const Replies& replies, Raised& raise) {
+    for (const api::MatrixFault& fault :
+         replies.status.matrix.path_faults.value_or(std::vector<api::MatrixFault>()))
+        raise("path-down", {.subject = fault.path,
+                            .node = fault.node,
+                            .what = "the path " + fault.path + " is down",
+                            .cause = fault.what});
     for (const api::Path& path : replies.paths.paths) {
-        if (!path.off && !path.local.address.empty())
-            check_local_end(replies.status.node, path, raise);
+        if (path.off || path.local.address.empty()) continue;
+        check_local_end(replies.status.node, path, raise);
+        check_bus(replies.status, path, raise);
     }
     check_quality(replies.status, raise);
 }

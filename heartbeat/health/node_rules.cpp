@@ -106,10 +106,10 @@ std::string maintenance_cause(const api::Status& status, const std::string& node
     return "it takes no new VMs, but still runs " + vm_listing(status, staying);
 }
 
-/// `member` is the status itself, or one of its peers.
+/// `member` is the status itself, or one of its peers. `reason` is what inquestd says of it.
 template <typename Member>
 void check_member(const api::Status& status, const std::string& name, const Member& member,
-                  bool runs, Raised& raise) {
+                  const std::string& reason, bool runs, Raised& raise) {
     const std::string command = "inquest maintenance off " + name;
     if (member.maintenance)
         raise.on(name, "maintenance",
@@ -123,7 +123,7 @@ void check_member(const api::Status& status, const std::string& name, const Memb
                  {.what = name + " takes no VMs yet",
                   .cause = "a fence order against its last boot may still act",
                   .remedy = "Wait until that order has expired."});
-    if (!member.state_disk.empty() && member.state_disk != wire::StateDisk::ok)
+    if (!member.state_disk.empty() && member.state_disk != wire::StateDisk::ok) {
         raise.on(name, "state-disk",
                  {.what = fmt::format("the state disk of {} is {}", name, member.state_disk.text()),
                   .cause = "it cannot store the ledger, so it does not vote",
@@ -131,6 +131,9 @@ void check_member(const api::Status& status, const std::string& name, const Memb
                                 ? "Free space under /var/lib/inquest on " + name + "."
                                 : "See `inquest doctor` and `dmesg` on " + name +
                                       ", and repair the disk."});
+        api::Check& check = raise.show_last("state disk of " + name);
+        if (member.state_disk == wire::StateDisk::failing) check.what += " (" + reason + ")";
+    }
 }
 
 void check_peer(const Replies& replies, const api::Peer& peer, Raised& raise) {
@@ -147,7 +150,7 @@ void check_peer(const Replies& replies, const api::Peer& peer, Raised& raise) {
         check_condemned(replies, peer, raise);
     else if (!is_up(peer) && !peer.maintenance)
         check_absent(replies, peer, raise);
-    check_member(replies.status, name, peer, is_up(peer), raise);
+    check_member(replies.status, name, peer, peer.reason, is_up(peer), raise);
     // The verdict alone decides the exit codes, whatever else explains it.
     if (peer.verdict != Verdict::alive && peer.verdict != Verdict::left)
         raise.on(name, "node-degraded",
@@ -160,12 +163,14 @@ void check_peer(const Replies& replies, const api::Peer& peer, Raised& raise) {
     if (peer.verdict == Verdict::degraded && peer.maintenance &&
         !replies.status.matrix.faults.empty())
         raise.all.back().node.clear();
-    if (peer.has_duplicate)
+    if (peer.has_duplicate) {
         raise.on(name, "node-duplicate",
                  {.what = "two machines run as " + name,
                   .cause = "one of them is a copy, and its heartbeats are refused",
                   .remedy = "Switch the copy off, or run `inquest reset-node` on it."});
-    if (peer.config_differs && is_up(peer))
+        raise.show_last("machine of " + name);
+    }
+    if (peer.config_differs && is_up(peer)) {
         raise("config-differs",
               {.what = "the nodes have different configurations",
                .cause = fmt::format("{} differs from {}", std::min(name, replies.status.node),
@@ -174,6 +179,8 @@ void check_peer(const Replies& replies, const api::Peer& peer, Raised& raise) {
                              ? "Run `inquest doctor` on both: one of them lags behind the ledger."
                              : "Make cluster.toml the same on all nodes, then restart inquestd one "
                                "node at a time."});
+        raise.show_last("configuration of " + name);
+    }
 }
 
 void check_room(const api::Room& room, const api::Status& status, Raised& raise) {
@@ -208,6 +215,10 @@ void check_room(const api::Room& room, const api::Status& status, Raised& raise)
                  {.what = what,
                   .cause = "it has no open watchdog",
                   .remedy = "Choose one with `inquest setup` on " + name + "."});
+    // The probe of the hook has its own row.
+    if (name == status.node && !room.ready && room.error != HostError::untested_hook &&
+        room.error != HostError::failed_hook)
+        raise.show_last("guard");
 }
 
 Finding key_in_token(const api::Status& status) {
@@ -228,7 +239,7 @@ Finding key_in_token(const api::Status& status) {
 
 void check_nodes(const Replies& replies, Raised& raise) {
     const api::Status& status = replies.status;
-    check_member(status, status.node, status, true, raise);
+    check_member(status, status.node, status, status.trouble, true, raise);
     for (const api::Peer& peer : status.peers) check_peer(replies, peer, raise);
     for (const api::Room& room : replies.vms.rooms) {
         if (room.role != Role::witness && !status.vms.empty()) check_room(room, status, raise);

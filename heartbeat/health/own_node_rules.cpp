@@ -4,6 +4,9 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <chrono>
+
 namespace inquest::health {
 namespace {
 
@@ -30,52 +33,92 @@ Finding own_condemnation(const std::string& self, const api::CondemnedState& con
     return finding;
 }
 
-Finding lack_of_quorum(const api::Status& status) {
-    const std::string for_good =
-        " If the other nodes have a quorum, ask one of them. If they are lost for good, see "
-        "`inquest recover-quorum --help`.";
-    if (status.isolated)
-        return {.what = status.node + " is isolated, and has no quorum",
-                .cause = "it receives no heartbeats on any path",
-                .remedy = "Check its links, and boot the nodes that are off." + for_good};
-    return {.what = status.node + " has no quorum",
-            .cause = fmt::format("{} of {} votes are present, {} are needed", status.votes_together,
-                                 status.voters, status.votes_needed),
-            .remedy = "Check the network, and boot the nodes that are off." + for_good};
+bool is_bus_up(const api::Paths& paths) {
+    return std::ranges::any_of(paths.paths, [](const api::Path& path) {
+        return std::ranges::any_of(
+            path.peers, [](const api::PathPeer& peer) { return peer.bus && peer.bus->up; });
+    });
 }
 
-void check_standing(const api::Status& status, Raised& raise) {
+/// What becomes of the VMs of a node without quorum.
+std::string quorum_impact(const Replies& replies) {
+    const api::Status& status = replies.status;
+    if (!status.armed) return "";
+    const auto at_risk = std::ranges::count_if(replies.vms.vms, [&](const api::Vm& vm) {
+        return vm.owner == status.node && vm.state == api::VmState::running &&
+               vm.on_isolation != OnIsolation::keep_running;
+    });
+    if (!has_lease(status) || at_risk == 0)
+        return status.node + " starts no guarded VM until the quorum returns.";
+    const Duration left = status.lease_remaining.value_or(Duration::zero());
+    return fmt::format("Unless the quorum returns, {} halts {} VM{} within {} s.", status.node,
+                       at_risk, at_risk == 1 ? "" : "s",
+                       std::chrono::ceil<std::chrono::seconds>(left).count());
+}
+
+Finding lack_of_quorum(const Replies& replies) {
+    const api::Status& status = replies.status;
+    Finding finding{.what = status.node + " has no quorum",
+                    .cause = fmt::format("{} of {} votes are present, {} are needed",
+                                         status.votes_together, status.voters, status.votes_needed),
+                    .remedy = "Check the network, and boot the nodes that are off.",
+                    .impact = quorum_impact(replies)};
+    if (status.isolated) {
+        finding.what = status.node + " is isolated, and has no quorum";
+        finding.cause = "it receives no heartbeats on any path";
+        finding.remedy = "Check its links, and boot the nodes that are off.";
+        if (is_bus_up(replies.paths))
+            finding.remedy += " The bus works, so open the firewall for heartbeats too (UDP 7740).";
+    }
+    finding.remedy +=
+        " If the other nodes have a quorum, ask one of them. If they are lost for good, see "
+        "`inquest recover-quorum --help`.";
+    return finding;
+}
+
+Finding lack_of_lease(const api::Status& status) {
+    const api::LeaseState& lease = status.lease;
+    return finding_of(
+        "no-lease",
+        {.subject = status.node,
+         .node = status.node,
+         .what = status.node + " has no lease",
+         .cause = fmt::format("fewer than {} of {} voters have renewed it in the last {}",
+                              lease.needed, lease.grants.size(), format_duration(lease.length)),
+         .remedy = "See `inquest explain self` on " + status.node + "."});
+}
+
+/// The list has only the first of these faults. `doctor` shows a lost lease beside any of them.
+void check_standing(const Replies& replies, Raised& raise) {
+    const api::Status& status = replies.status;
     const std::string& self = status.node;
-    const std::string see_bus = "If this lasts, see `inquest doctor` on " + self +
-                                ", and allow UDP port 7741 on all nodes.";
+    if (status.lease_remaining && !has_lease(status)) raise.show("lease", lack_of_lease(status));
     if (status.isolated || !status.quorate)
-        raise.on(self, "no-quorum", lack_of_quorum(status));
+        raise.show(status.isolated ? "hearing" : "quorum",
+                   raise.on(self, "no-quorum", lack_of_quorum(replies)));
     else if (status.condemned)
         raise.on(self, "node-condemned", own_condemnation(self, *status.condemned));
     else if (status.ledger && !has_lease(status))
-        raise.on(self, "no-lease",
-                 {.what = self + " has no lease",
-                  .cause = fmt::format("fewer than {} of {} voters have renewed it in the last {}",
-                                       status.lease.needed, status.lease.grants.size(),
-                                       format_duration(status.lease.length)),
-                  .remedy = "See `inquest explain self` on " + self + "."});
+        raise.all.push_back(lack_of_lease(status));
     else if (status.ledger && !status.coordinator)
         raise.on(self, "no-coordinator",
                  {.what = self + " has no coordinator",
                   .cause = "an election is running, or the ledger's messages do not arrive",
-                  .remedy = see_bus});
+                  .remedy = "If this lasts, see `inquest doctor` on " + self +
+                            ", and allow UDP port 7741 on all nodes."});
 }
 
 void check_watchdog(const api::Status& status, Raised& raise) {
     const std::string& self = status.node;
     const api::WatchdogState& watchdog = status.watchdog;
     const std::string drain = "Move its VMs away with `inquest maintenance on " + self + "`";
-    if (!watchdog.feed_error.empty())
+    if (!watchdog.feed_error.empty()) {
         raise.on(self, "watchdog-not-fed",
                  {.what = self + " does not feed its watchdog",
                   .cause = "the write fails (" + watchdog.feed_error + "), so it may be reset",
                   .remedy = drain + ", then check the device or watchdog-mux."});
-    else if (watchdog.open && !watchdog.fed)
+        raise.show_last("watchdog");
+    } else if (watchdog.open && !watchdog.fed) {
         raise.on(
             self, "watchdog-not-fed",
             {.what = self + " does not feed its watchdog",
@@ -83,17 +126,23 @@ void check_watchdog(const api::Status& status, Raised& raise) {
                  "it has no lease while VMs may run, so it is reset within {} of the last feed",
                  format_duration(watchdog.reset_within.value_or(Duration::zero()))),
              .remedy = "Restore its network."});
-    if (!watchdog.trouble.empty())
+        raise.show_last("watchdog");
+    }
+    if (!watchdog.trouble.empty()) {
         raise.on(self, "watchdog-not-open",
                  {.what = self + " has no watchdog",
                   .cause = watchdog.trouble,
                   .remedy = "Correct that, or choose another one with `inquest setup` on " + self +
                             ". No guarded VM runs there until it is open."});
-    if (!watchdog.holder_error.empty())
+        raise.show_last("watchdog");
+    }
+    if (!watchdog.holder_error.empty()) {
         raise.on(self, "watchdog-no-holder",
                  {.what = self + " has no holder for its watchdog",
                   .cause = watchdog.holder_error,
                   .remedy = drain + " before you restart inquestd there."});
+        if (watchdog.open) raise.show_last("holder");
+    }
 }
 
 }  // namespace
@@ -110,9 +159,10 @@ void check_own_node(const Replies& replies, Raised& raise) {
                  {.what = self + " was removed from the cluster",
                   .cause = status.trouble,
                   .remedy = "Run `inquest reset-node` on it before you invite it again."});
+        raise.show_last("member");
         return;
     }
-    check_standing(status, raise);
+    check_standing(replies, raise);
     check_watchdog(status, raise);
     if (!status.trouble.empty())
         raise.on(self, "ledger-trouble",
@@ -125,12 +175,14 @@ void check_own_node(const Replies& replies, Raised& raise) {
                   .cause = "inquest-notifyd does not run, or `inquest doctor` hangs",
                   .remedy = "Run `inquest doctor` on " + self +
                             ", and see `journalctl -u inquest-notifyd`."});
-    if (status.cannot_testify)
+    if (status.cannot_testify) {
         raise.on(self, "node-overloaded",
                  {.what = self + " is too busy to monitor its peers",
                   .cause = "it " + *status.cannot_testify,
                   .remedy = "Lower its load. `inquest doctor` there shows whether inquestd has "
                             "real-time priority."});
+        raise.show_last("waking in time");
+    }
 }
 
 }  // namespace inquest::health

@@ -34,6 +34,9 @@ enum class Told : std::uint8_t {
     outage,      ///< as a failure of the VM in its subject
 };
 
+/// Where its row in `inquest doctor` is `failed`. Elsewhere the row is a warning.
+enum class Fails : std::uint8_t { nowhere, on_its_node, everywhere };
+
 /// Kinds of causes, as bits. Of two causes the earlier kind gets the effect.
 using Causes = unsigned;
 inline constexpr Causes failed = 1U << 0;     ///< a node is lost, and its VMs with it
@@ -71,6 +74,7 @@ struct Row {  // NOLINT(clang-analyzer-optin.performance.Padding): in the order 
     Duration settles{};            ///< it shows only once it has lasted so long
     bool is_symptom = false;       ///< under a cause it counts, but is not named
     std::string_view predicate{};  ///< follows the subject, in a finding of inquestd or `doctor`
+    Fails fails = Fails::nowhere;
 };
 
 }  // namespace inquest::health

@@ -1,8 +1,10 @@
 // The rules that raise findings, one file for each subject. A rule raises all that it sees, and
-// assess() hides the effects. Its words must not depend on which node is asked.
+// assess() hides the effects. The words of a finding must not depend on which node is asked.
+// A rule also says under which name `inquest doctor` shows the finding on this node, if at all.
 #pragma once
 
 #include "heartbeat/health/assess.hpp"
+#include "heartbeat/health/checks.hpp"
 #include "heartbeat/health/code.hpp"
 
 #include <string>
@@ -12,7 +14,9 @@
 namespace inquest::health {
 
 struct Raised {
-    std::vector<Finding> all;
+    std::string self;
+    std::vector<Finding> all{};
+    api::Checks checks{};
 
     Finding& operator()(Code code, Finding finding) {
         return all.emplace_back(finding_of(code, std::move(finding)));
@@ -22,6 +26,11 @@ struct Raised {
         finding.subject = finding.node = node;
         return (*this)(code, std::move(finding));
     }
+    /// Gives a finding a row in `inquest doctor`. The list need not have that finding.
+    api::Check& show(std::string name, const Finding& finding) {
+        return checks.emplace_back(check_of(std::move(name), finding, self));
+    }
+    api::Check& show_last(std::string name) { return show(std::move(name), all.back()); }
 };
 
 void check_own_node(const Replies& replies, Raised& raise);
@@ -34,6 +43,10 @@ void check_vms(const Replies& replies, Raised& raise);
 
 /// Adds to the finding of a lost node what becomes of its VMs, and what a person should do.
 void describe_failover(const Replies& replies, const api::Peer& peer, Finding& finding);
+
+/// The peers whose silence points at the path. One that is silent on all paths may be down, so it
+/// counts only if the path carries nothing at all.
+std::vector<std::string> silent_peers(const api::Status& status, const std::string& path);
 
 /// Null if the forecast lacks it.
 const api::Outage* forecast_of(const api::Vms& vms, const std::string& node,

@@ -82,6 +82,14 @@ bool is_saved(const api::Vm* vm) {
            });
 }
 
+/// Without a working guard the state of a node's VMs says nothing about them.
+bool has_failed_on(const std::string& node, const api::Vms& all, const api::BriefVm& vm) {
+    const api::Room* room = find_room(all, node);
+    return vm.owner == node && room != nullptr && room->ready &&
+           (vm.state == VmState::failed || vm.state == VmState::vetoed ||
+            vm.state == VmState::unknown);
+}
+
 void check_state(const api::Vms& all, const api::BriefVm& vm, Raised& raise) {
     Finding finding = of_vm(vm, vm.state == VmState::unknown ? "is not known to run" : "is down");
     if (vm.state == VmState::failed) {
@@ -110,27 +118,39 @@ void check_state(const api::Vms& all, const api::BriefVm& vm, Raised& raise) {
     else if (vm.state != VmState::running && vm.state != VmState::stopped &&
              vm.state != VmState::stopping)
         raise("vm-unknown", finding);
+    if (vm.down || has_failed_on(raise.self, all, vm)) raise.show_last("vm " + vm.name);
 }
 
-/// The kind `x` has the code `vm-x`. One that has no row and does not alert is only a remark.
+/// The kind `x` has the code `vm-x`.
+Finding finding_of_kind(const api::Vm& vm, const api::VmFinding& found) {
+    Finding finding = finding_of_any("vm-" + found.kind,
+                                     {.subject = vm.name,
+                                      .node = found.node,
+                                      .what = label(vm) + " has the finding " + found.kind,
+                                      .cause = found.what,
+                                      .remedy = found.remedy,
+                                      .vms = {vm.name},
+                                      .severity = found.alert ? Severity::ok : Severity::advice});
+    const Row& row = row_of(finding);
+    if (!row.predicate.empty()) finding.what = fmt::format("{} {}", label(vm), row.predicate);
+    complete_remedy(vm, finding);
+    return finding;
+}
+
+/// A kind that the catalogue lacks and that does not alert is a remark, which only `doctor` shows.
 void check_findings(const api::Vms& all, const api::Vm& vm, Raised& raise) {
     bool is_explained = false;
     for (const api::VmFinding& found : vm.findings) {
-        const std::string code = "vm-" + found.kind;
-        if (!found.alert && find_row(code) == nullptr) continue;
-        if (code == "vm-group" && is_last_of_group(all, vm)) continue;
-        raise.all.push_back(
-            finding_of_any(code, {.subject = vm.name,
-                                  .node = found.node,
-                                  .what = label(vm) + " has the finding " + found.kind,
-                                  .cause = found.what,
-                                  .remedy = found.remedy,
-                                  .vms = {vm.name},
-                                  .severity = found.alert ? Severity::ok : Severity::advice}));
-        Finding& finding = raise.all.back();
-        const Row& row = row_of(finding);
-        if (!row.predicate.empty()) finding.what = fmt::format("{} {}", label(vm), row.predicate);
-        complete_remedy(vm, finding);
+        // Snapshots are ordinary, and a node that has some is healthy.
+        if (found.kind == "snapshots") {
+            raise.checks.push_back({"vm " + vm.name, api::Check::ok, found.what, found.remedy});
+            continue;
+        }
+        const Finding finding = finding_of_kind(vm, found);
+        raise.show("vm " + vm.name, finding).what = found.what;
+        if (!found.alert && find_row(finding.code) == nullptr) continue;
+        if (has_code(finding, "vm-group") && is_last_of_group(all, vm)) continue;
+        raise.all.push_back(finding);
         is_explained = is_explained || has_code(finding, "vm-storage-lost") ||
                        has_code(finding, "vm-storage-full");
     }
@@ -138,6 +158,7 @@ void check_findings(const api::Vms& all, const api::Vm& vm, Raised& raise) {
     Finding& finding = raise("vm-storage-lost", of_vm(vm, "has lost its storage"));
     finding.cause = "its storage does not answer: " + vm.storage;
     finding.remedy = "Restore the access of " + finding.node + " to that storage.";
+    if (vm.owner == raise.self) raise.show_last("vm " + vm.name);
 }
 
 void check_cluster_stop(const api::Status& status, Raised& raise) {

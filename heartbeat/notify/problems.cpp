@@ -90,7 +90,7 @@ void add_item(const api::Item& item, bool is_armed, Observation& seen) {
             effect.grace = health::never;
         else if (cause.is_urgent)
             effect.grace = 0s;
-        else if (!cause.is_under_way && !item.impact.empty())
+        else if (!cause.is_under_way && health::describes_outage(item))
             effect.grace = std::min<Duration>(effect.grace, 1min);
     }
 }

@@ -129,7 +129,8 @@ Gaps await_answers(const Session& session, const std::string& timeout) {
 
 /// The last check of this node may have found what the wizard has just set up.
 void renew_check(const Session& session) {
-    if (!must(health::ask_findings(session.command.run)).checked.empty()) session.run({"doctor"});
+    if (!must(api::ask<api::Findings>(session.command.run)).checked.empty())
+        session.run({"doctor"});
 }
 
 /// The list has power cuts only once the cluster is armed. Returns whether nothing is wrong.

@@ -1,6 +1,7 @@
 #include "heartbeat/cli/text/doctor_findings.hpp"
 
 #include "heartbeat/cli/text/reply.hpp"
+#include "heartbeat/health/checks.hpp"
 #include "heartbeat/health/code.hpp"
 
 #include <fmt/format.h>
@@ -12,11 +13,6 @@
 
 namespace inquest::cli {
 namespace {
-
-bool only_doctor_sees(const api::Check& check) {
-    const health::Row* row = health::find_row(check.code);
-    return row != nullptr && row->source == health::Source::doctor;
-}
 
 api::Finding finding_of_check(const api::Check& check, const std::string& node) {
     const bool is_own = check.subject.empty(), is_public = check.public_what.empty();
@@ -49,26 +45,6 @@ void merge_checked(std::vector<api::Finding>& all, api::Finding finding) {
     }
 }
 
-/// A row knows only that a node is missing; the list knows the stage, and whether it is planned.
-bool says_the_same(const api::Check& check, const api::Finding& finding) {
-    if (check.code == "node-lost")
-        return finding.subject == check.subject && (health::row_of(finding).is & health::away) != 0;
-    return health::topic_of({.subject = check.subject, .code = check.code}) ==
-           health::topic_of(finding);
-}
-
-void point_to_item(api::Check& check, const api::Item& item, const std::string& self) {
-    const bool is_item = says_the_same(check, item);
-    const auto effect = std::ranges::find_if(
-        item.effects, [&](const api::Finding& one) { return says_the_same(check, one); });
-    if (!is_item && effect == item.effects.end()) return;
-    check.code = is_item ? item.code : effect->code;
-    const health::Causes kinds = health::row_of(item).is;
-    if (((kinds & health::away) != 0 && item.node != self) ||
-        ((kinds & health::cut) != 0 && !is_item))
-        check.remedy = fmt::format("{}; see {} in `inquest health`", item.what, item.code);
-}
-
 }  // namespace
 
 void complete_codes(api::Checks& checks, const api::Status& status) {
@@ -91,7 +67,8 @@ void complete_codes(api::Checks& checks, const api::Status& status) {
 api::HostReport checked_report(const api::Checks& checks, const std::string& node) {
     api::HostReport report{.node = node};
     for (const api::Check& check : checks) {
-        if (only_doctor_sees(check)) merge_checked(report.findings, finding_of_check(check, node));
+        if (health::is_probe_fault(check))
+            merge_checked(report.findings, finding_of_check(check, node));
     }
     for (api::Finding& finding : report.findings)
         finding.remedy += fmt::format("{}`inquest doctor` as root on {} checks again.",
@@ -100,15 +77,6 @@ api::HostReport checked_report(const api::Checks& checks, const std::string& nod
     std::ranges::stable_sort(report.findings, std::greater<>(), &api::Finding::severity);
     while (api::to_json(report).size() > checked_bytes_max) report.findings.pop_back();
     return report;
-}
-
-void point_to_causes(api::Checks& checks, const api::Health& list) {
-    for (api::Check& check : checks) {
-        if (!check.is_fault() || only_doctor_sees(check)) continue;
-        for (const auto* items : {&list.findings, &list.advice, &list.muted}) {
-            for (const api::Item& item : *items) point_to_item(check, item, list.node);
-        }
-    }
 }
 
 }  // namespace inquest::cli

@@ -1,4 +1,4 @@
-// Joins the rows of `inquest doctor` and the cluster's list, in both directions. Pure.
+// Turns the faults that the probes of `inquest doctor` have found into findings. Pure.
 #pragma once
 
 #include "heartbeat/api/check.hpp"
@@ -18,8 +18,5 @@ void complete_codes(api::Checks& checks, const api::Status& status);
 
 /// The faults that no rule of heartbeat/health sees. If they are too many, advice is dropped first.
 api::HostReport checked_report(const api::Checks& checks, const std::string& node);
-
-/// A row that follows from a missing node or a dead path names that item as its remedy.
-void point_to_causes(api::Checks& checks, const api::Health& list);
 
 }  // namespace inquest::cli

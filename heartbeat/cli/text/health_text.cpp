@@ -60,7 +60,7 @@ std::string brief_item(const Screen& screen, const api::Item& item) {
     const std::string effects = health::effects_of(item);
     std::string text = what_and_cause(item);
     if (text.size() > text_bytes_max) text = item.what;
-    if (!item.impact.empty())
+    if (health::describes_outage(item))
         text = item.impact + " Cause: " + item.what + ".";
     else if (!effects.empty())
         text += ". Effects: " + effects;
@@ -86,8 +86,7 @@ std::string health_text(const Screen& screen, const api::Health& list) {
 std::string brief_health_text(const Screen& screen, const api::Health& list) {
     constexpr std::ptrdiff_t lines_max = 10;
     std::vector<api::Item> items = list.findings;
-    std::stable_partition(items.begin(), items.end(),
-                          [](const api::Item& item) { return !item.impact.empty(); });
+    std::stable_partition(items.begin(), items.end(), health::describes_outage);
     // The advice of `doctor` may stand for months, so the headline only counts it.
     for (const api::Item& item : list.advice) {
         if (health::row_of(item).source != health::Source::doctor) items.push_back(item);

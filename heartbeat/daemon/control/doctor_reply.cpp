@@ -27,10 +27,10 @@ std::string listed(const std::vector<std::string>& names) {
     return fmt::format("{}", fmt::join(names, ", "));
 }
 
-/// One line for each path that the bus goes over: to whom it does not get through, and where its
-/// longest ordinary messages need more than one datagram.
-void check_bus(const ReplyContext& k, const NodeReport& report, api::Checks& checks) {
-    if (k.membership.runner() == nullptr || k.membership.removed()) return;
+/// One row for each path that the bus goes over. It warns where the longest ordinary messages need
+/// more than one datagram.
+void check_bus(const ReplyContext& k, api::Checks& checks) {
+    if (k.membership.runner() == nullptr) return;
     const auto links = k.membership.runner()->links();
     for (std::size_t i = 0; i < k.config.cluster.paths.size(); ++i) {
         std::vector<std::string> up, down, narrow;
@@ -45,40 +45,12 @@ void check_bus(const ReplyContext& k, const NodeReport& report, api::Checks& che
                 narrow.push_back(fmt::format("{} ({} bytes)", peer, link.mtu_bytes));
         }
         const std::string name = "bus on " + k.config.cluster.paths[i].name;
-        if (!down.empty()) checks.push_back(bus_down_check(k, report, i, down));
         if (!narrow.empty())
             checks.push_back(api::Check{name, api::Check::warning,
                                         "the path MTU is too small to " + listed(narrow),
                                         "set the same MTU on all NICs and switches of this path"});
         if (down.empty() && narrow.empty() && !up.empty())
             checks.push_back(api::Check{name, api::Check::ok, "connected to " + listed(up)});
-    }
-}
-
-bool bus_is_up(const ReplyContext& k) {
-    if (k.membership.runner() == nullptr) return false;
-    const auto links = k.membership.runner()->links();
-    return std::any_of(links.begin(), links.end(), [](const bus::LinkState& link) {
-        return link.carrying == bus::Carrying::up;
-    });
-}
-
-void check_peers(const NodeReport& report, bool agrees, api::Checks& checks) {
-    for (const PeerReport& peer : report.peers) {
-        if (peer.has_duplicate)
-            checks.push_back(
-                api::Check{"machine of " + peer.name, api::Check::failed,
-                           "two machines run under this name, and one of them is a copy",
-                           "power off the copy, or run `inquest reset-node` on it"}
-                    .coded("node-duplicate", peer.name));
-        if (!peer.config_differs) continue;
-        checks.push_back(
-            api::Check{"configuration of " + peer.name, api::Check::warning,
-                       "its cluster.toml differs from this node's",
-                       agrees ? "one of the two lags behind the ledger; see `inquest doctor` there"
-                              : "make cluster.toml the same on all nodes, then restart inquestd "
-                                "one node at a time"}
-                .coded("config-differs"));
     }
 }
 
@@ -125,21 +97,23 @@ void check_refused(std::map<std::string, std::uint64_t> refused, const NodeRepor
 }
 
 /// Nothing without a ledger: nobody could condemn this node, and nobody grants it a lease.
-void check_lease(const LeaseReport& report, const std::string& self, api::Checks& checks) {
-    if (!report.remaining) return;
-    if (*report.remaining > Duration::zero()) {
-        checks.push_back(api::Check{
-            "lease", api::Check::ok,
-            fmt::format("survives a loss of all networks for {}", format_duration(report.length))});
-        return;
-    }
+void check_lease(const LeaseReport& report, api::Checks& checks) {
+    if (report.remaining.value_or(Duration::zero()) <= Duration::zero()) return;
     checks.push_back(api::Check{
-        "lease", api::Check::warning,
-        fmt::format("no lease; fewer than {} of {} voters have renewed it in the last {}",
-                    lease_quorum(report.grants.size()), report.grants.size(),
-                    format_duration(report.length)),
-        fmt::format("see `inquest explain {}` for the voters that grant the lease", self)}
-                         .coded("no-lease"));
+        "lease", api::Check::ok,
+        fmt::format("survives a loss of all networks for {}", format_duration(report.length))});
+}
+
+void check_scheduling(const NodeReport& report, api::Checks& checks) {
+    const auto& stalls = report.stalls;
+    if (stalls.cannot_testify) return;
+    checks.push_back(api::Check{
+        "waking in time", api::Check::ok,
+        stalls.count == 0
+            ? std::string("no scheduling delay since startup")
+            : fmt::format("{} scheduling delay{} since startup ({} in total, longest {})",
+                          stalls.count, stalls.count == 1 ? "" : "s", format_duration(stalls.total),
+                          format_duration(stalls.longest))});
 }
 
 api::Check check_supervisor(const ReplyContext& k) {
@@ -152,16 +126,9 @@ api::Check check_supervisor(const ReplyContext& k) {
                                   format_duration(k.config.cluster.timing.restart_grace))};
 }
 
-/// Nothing where the cluster only observes, or node.toml names none: then no guarded VM may run
-/// here.
 void check_watchdog(const ReplyContext& k, const WatchdogReport& report, api::Checks& checks) {
     const WatchdogControl& watchdog = k.watchdog;
-    if (watchdog.error()) {
-        checks.push_back(api::Check{"watchdog", api::Check::warning, *watchdog.error(),
-                                    "no guarded VM runs on this node until the watchdog is open"}
-                             .coded("watchdog-not-open"));
-        return;
-    }
+    if (watchdog.error()) return;
     if (!report.open) {
         checks.push_back(api::Check{
             "watchdog", api::Check::ok,
@@ -169,28 +136,7 @@ void check_watchdog(const ReplyContext& k, const WatchdogReport& report, api::Ch
                               : "not configured in node.toml, so no guarded VM runs on this node"});
         return;
     }
-    if (watchdog.holder_error())
-        checks.push_back(api::Check{
-            "holder", api::Check::failed, *watchdog.holder_error(),
-            "see `journalctl -u inquestd`; run `inquest maintenance on` before a restart"}
-                             .coded("watchdog-no-holder"));
-    if (!report.fed) {
-        checks.push_back(api::Check{
-            "watchdog", api::Check::failed,
-            fmt::format("not fed for {}: this machine is reset within {}",
-                        format_duration(*report.starved_for), format_duration(report.reset_within)),
-            "see `inquest explain self`"}
-                             .coded("watchdog-not-fed"));
-        return;
-    }
-    if (const auto error = watchdog.feed_failure()) {
-        checks.push_back(
-            api::Check{"watchdog", api::Check::failed,
-                       fmt::format("it cannot be fed ({}), so this machine may be reset", *error),
-                       "move the VMs away, then check the device or watchdog-mux"}
-                .coded("watchdog-not-fed"));
-        return;
-    }
+    if (!report.fed || watchdog.feed_failure()) return;
     const bool is_trusted = !watchdog.watchdog() || watchdog.watchdog()->trusted == Trusted::yes;
     const std::string effect =
         watchdog.lease_file().is_enforced()
@@ -212,7 +158,7 @@ void check_watchdog(const ReplyContext& k, const WatchdogReport& report, api::Ch
 /// New rules wait for members that do not know them; only the coordinator is told who that is.
 void check_releases(const ReplyContext& k, api::Checks& checks) {
     const AgreementRunner* runner = k.membership.runner();
-    if (runner == nullptr || k.membership.removed()) return;
+    if (runner == nullptr) return;
     std::vector<std::string> older;
     for (const MemberId member : runner->agreement().level_blockers())
         older.push_back(runner->agreement().state().member(member)->name);
@@ -228,7 +174,7 @@ void check_releases(const ReplyContext& k, api::Checks& checks) {
 
 /// How long it takes until a node that nobody hears has certainly reset itself.
 void check_takeover(const ReplyContext& k, api::Checks& checks) {
-    if (!k.membership.follows_ledger() || k.membership.removed()) return;
+    if (!k.membership.follows_ledger()) return;
     const ClusterState& state = k.membership.runner()->agreement().state();
     std::vector<std::string> waits;
     for (const AgreedMember& member : state.members) {
@@ -283,19 +229,6 @@ api::Check check_events(const EventLog::Health& event_log) {
                       fmt::format("{} events are buffered in memory{}", event_log.unsaved, lost)};
 }
 
-void check_state_disks(const ReplyContext& k, api::Checks& checks) {
-    const AgreementRunner* runner = k.membership.runner();
-    if (runner == nullptr) return;
-    for (const MemberConfig& member : k.config.cluster.members) {
-        const auto error = disk_error(runner->disk_of(member.id));
-        if (!error) continue;
-        checks.push_back(
-            api::Check{"state disk of " + member.name, api::Check::failed, *error,
-                       "its VMs keep running, but cannot be moved or stopped meanwhile"}
-                .coded("state-disk", member.name));
-    }
-}
-
 void check_fences(const ReplyContext& k, api::Checks& checks) {
     const AgreementRunner* runner = k.membership.runner();
     if (runner == nullptr || runner->fenceability().empty()) return;
@@ -312,13 +245,6 @@ void check_fences(const ReplyContext& k, api::Checks& checks) {
             continue;
         }
         ready += one.ready.value_or(false) ? 1 : 0;
-        if (!one.ready || *one.ready) continue;
-        checks.push_back(
-            api::Check{"fencing", api::Check::warning,
-                       fmt::format("{} cannot fence {} from this node: {}", one.device.name,
-                                   one.node, one.why),
-                       "see docs/reference/fencing.md; `inquest fence status` shows all nodes"}
-                .coded("fence-device-failed", one.device.name));
     }
     if (ready == runner->fenceability().size())
         checks.push_back(api::Check{
@@ -336,34 +262,15 @@ std::string doctor_reply(const ReplyContext& k) {
                                     privilege.granted ? api::Check::ok : api::Check::warning,
                                     privilege.what, privilege.remedy});
     }
-    if (k.membership.removed()) {
-        checks.push_back(api::Check{"member", api::Check::failed,
-                                    k.membership.exclusion().value_or(""),
-                                    "run `inquest reset-node`, then invite this node again"}
-                             .coded("node-removed"));
-        return api::to_json(api::Doctor{.checks = std::move(checks)});
-    }
+    if (k.membership.removed()) return api::to_json(api::Doctor{.checks = std::move(checks)});
     checks.push_back(check_supervisor(k));
-    check_paths(k, report, checks);
+    check_paths(k, checks);
     check_links(k, checks);
-    check_bus(k, report, checks);
-    check_peers(report, k.membership.follows_ledger(), checks);
-    checks.push_back(api::Check{
-        "waking in time", report.stalls.cannot_testify ? api::Check::warning : api::Check::ok,
-        report.stalls.count == 0
-            ? std::string("no scheduling delay since startup")
-            : fmt::format("{} scheduling delay{} since startup ({} in total, longest {})",
-                          report.stalls.count, report.stalls.count == 1 ? "" : "s",
-                          format_duration(report.stalls.total),
-                          format_duration(report.stalls.longest)),
-        report.stalls.cannot_testify ? "this node is too busy to monitor its peers; give "
-                                       "inquestd real-time priority and a CPU"
-                                     : ""}
-                         .coded("node-overloaded"));
+    check_bus(k, checks);
+    check_scheduling(report, checks);
     check_fences(k, checks);
     check_panic_reception(k, checks);
     checks.push_back(check_events(k.event_log));
-    check_state_disks(k, checks);
     if (k.log_dropped > 0) {
         checks.push_back(api::Check{"log", api::Check::warning,
                                     fmt::format("{} lines were dropped", k.log_dropped),
@@ -371,22 +278,11 @@ std::string doctor_reply(const ReplyContext& k) {
     }
     const std::map<std::string, std::uint64_t> refused = refused_beats(k);
     check_refused(refused, report, k.membership.follows_ledger(), checks);
-    check_lease(report.lease, report.name, checks);
+    check_lease(report.lease, checks);
     check_watchdog(k, report.watchdog, checks);
     check_takeover(k, checks);
     check_releases(k, checks);
     check_guard(k, checks);
-    if (report.isolated) {
-        checks.push_back(api::Check{
-            "hearing", api::Check::warning, "this node receives no heartbeats on any path",
-            bus_is_up(k) ? "the bus works, so open the firewall for heartbeats too (UDP 7740)"
-                         : "check its links and switches; see `inquest explain self`"}
-                             .coded("no-quorum"));
-    } else if (!report.quorate) {
-        checks.push_back(api::Check{"quorum", api::Check::warning, "this node has no quorum",
-                                    "check connectivity with `inquest status --matrix`"}
-                             .coded("no-quorum"));
-    }
     api::Doctor reply{.checks = std::move(checks),
                       .refused = {refused.begin(), refused.end()},
                       .beats = k.node.beats_heard()};

@@ -1,4 +1,5 @@
-// The reply to `inquest doctor`: the checks that only the running daemon can make.
+// The reply to `inquest doctor`: the probes that only the running daemon can make. A probe gives
+// no row for a fault that `status`, `vms` or `paths` show: heartbeat/health adds those rows.
 #pragma once
 
 #include "heartbeat/daemon/control/reply_context.hpp"

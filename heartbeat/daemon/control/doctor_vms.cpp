@@ -6,9 +6,7 @@
 #include "heartbeat/guests/host_findings.hpp"
 #include "heartbeat/guests/lock_waits.hpp"
 #include "heartbeat/guests/service_watch.hpp"
-#include "heartbeat/guests/storage_watch.hpp"
 #include "heartbeat/placement/scheduler.hpp"
-#include "heartbeat/wire/bus/released_sentences.hpp"
 
 #include <fmt/format.h>
 
@@ -17,29 +15,12 @@
 namespace inquest::daemon {
 namespace {
 
-/// Where a guest's fault is one of this node, or would keep it from being started.
-void check_vm(const GuardedVm& vm, const wire::VmStatus& seen, api::Checks& checks) {
-    const std::string name = "vm " + vm.name;
-    if (seen.is_storage_full)
-        checks.push_back(api::Check{name, api::Check::failed,
-                                    "its storage is full: " + seen.storage,
-                                    guests::full_storage_remedy}
-                             .coded("vm-storage-full", vm.name));
-    else if (!seen.storage.empty())
-        checks.push_back(api::Check{
-            name, api::Check::failed, "its storage does not answer: " + seen.storage,
-            "restore access to its storage, or see `inquest explain " + shell_word(vm.name) + "`"}
-                             .coded("vm-storage-lost", vm.name));
-    else if (seen.state == wire::VmState::vetoed || seen.state == wire::VmState::failed ||
-             seen.state == wire::VmState::unknown)
-        checks.push_back(api::Check{name, api::Check::warning,
-                                    fmt::format("{}: {}", wire::word(seen.state), seen.why),
-                                    "see `inquest explain " + shell_word(vm.name) + "`"}
-                             .coded("vm-failed", vm.name));
-    else if (seen.epoch == 0 && wire::may_run(seen.state))
-        checks.push_back(api::Check{
-            name, api::Check::warning, "it runs here but has no owner",
-            "`inquest vm guard " + shell_word(vm.name) + "` here assigns it to this node"});
+void check_ownerless(const GuardedVm& vm, const wire::VmStatus& seen, api::Checks& checks) {
+    if (seen.epoch != 0 || !wire::may_run(seen.state) || seen.state == wire::VmState::unknown)
+        return;
+    checks.push_back(
+        api::Check{"vm " + vm.name, api::Check::warning, "it runs here but has no owner",
+                   "`inquest vm guard " + shell_word(vm.name) + "` here assigns it to this node"});
 }
 
 void check_storage_access(const AgreementRunner& runner, api::Checks& checks) {
@@ -197,38 +178,14 @@ void check_guard(const ReplyContext& k, api::Checks& checks) {
     const MemberId self = k.node.roster().id(k.node.roster().self());
     const AgreedMember* member = state.member(self);
     const VmSnapshot snapshot = vm_snapshot(k);
-    const guests::VmOverview overview = vm_picture(snapshot);
-    for (const GuardedVm& vm : snapshot.state.vms.list) {
-        if (const auto since = k.outages.overdue_since(vm.uuid))
-            checks.push_back(api::Check{
-                "vm " + vm.name, api::Check::failed,
-                "no node has reported it as running for " + format_duration(k.clocks.now - *since),
-                "see `inquest explain " + shell_word(vm.name) + "`"}
-                                 .coded("vm-down", vm.name));
-        for (const guests::VmFinding& finding : guests::all_findings(overview, vm)) {
-            // Snapshots are ordinary, and a node that has some is healthy.
-            const auto grade = finding.kind == "snapshots" ? api::Check::ok : api::Check::warning;
-            checks.push_back(api::Check{"vm " + vm.name, grade, finding.what, finding.remedy}.coded(
-                fmt::format("vm-{}", finding.kind), vm.name));
-        }
-    }
-    check_standby_uplinks(overview, checks);
+    check_standby_uplinks(vm_picture(snapshot), checks);
     check_recovery_policy(state, checks);
     check_unguarded(state, checks);
     check_hook(k, checks);
     if (k.preflight != nullptr) check_migration(*k.preflight, checks);
     if (state.vms.list.empty() || member == nullptr || member->role == Role::witness) return;
     const guests::VmView::Room* room = runner->vm_view().room(self, k.clocks.now);
-    const wire::HostError error = room == nullptr ? wire::HostError::no_guard : room->error_kind;
-    if (error == wire::HostError::untested_hook || error == wire::HostError::failed_hook) return;
-    if (room == nullptr || !room->ready) {
-        checks.push_back(api::Check{
-            "guard", api::Check::warning, room == nullptr ? wire::guard_absent : room->error,
-            "no guarded VM starts here; see `systemctl status inquest-guardd "
-            "libvirtd`"}
-                             .coded("node-takes-no-vms"));
-        return;
-    }
+    if (room == nullptr || !room->ready) return;
     checks.push_back(api::Check{"guard", api::Check::ok,
                                 fmt::format("connected to the hypervisor; {} of {} MiB are free",
                                             room->memory_free_mib, room->memory_mib)});
@@ -238,7 +195,7 @@ void check_guard(const ReplyContext& k, api::Checks& checks) {
     check_placement(k, *member, checks);
     for (const GuardedVm& vm : state.vms.list) {
         const wire::VmStatus* seen = runner->vm_view().vm(self, vm.uuid, k.clocks.now);
-        if (seen != nullptr) check_vm(vm, *seen, checks);
+        if (seen != nullptr) check_ownerless(vm, *seen, checks);
     }
 }
 

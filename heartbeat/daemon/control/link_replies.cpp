@@ -206,9 +206,6 @@ std::vector<Finding> link_findings(const ReplyContext& k) {
     describe_hca_ports(k, found);
     check_fates(k, found);
     check_history(k, found);
-    for (const PathWarning& warning : k.path_health.warnings())
-        found.push_back({fmt::format("{} {}", warning.subject, word(warning.cause)), warning.what,
-                         warning.remedy});
     if (const AgreementRunner* runner = k.membership.runner())
         for (Finding& finding :
              fence_network_findings(runner->agreement().state(), k.links.table(), paths))

@@ -19,17 +19,10 @@ tl::unexpected<wire::ErrorReply> explained(wire::ErrorReply reply,
 
 }  // namespace
 
-api::Or<api::Findings> ask_findings(const std::filesystem::path& run, api::Client::Wait wait) {
+api::Or<Answers> ask_all(const std::filesystem::path& run, api::Client::Wait wait) {
     auto findings = api::ask<api::Findings>(run, {.verb = wire::Verb::findings}, wait);
-    if (findings) return static_cast<api::Findings&&>(*findings);
-    if (findings.error().exit == wire::Exit::usage) return api::Findings{};
-    return tl::unexpected(findings.error());
-}
-
-api::Or<Survey> survey(const std::filesystem::path& run, api::Client::Wait wait) {
-    auto findings = ask_findings(run, wait);
     if (!findings) return explained(findings.error(), run);
-    const auto paths = api::ask<api::Paths>(run, {.verb = wire::Verb::paths}, wait);
+    auto paths = api::ask<api::Paths>(run, {.verb = wire::Verb::paths}, wait);
     if (!paths) return explained(paths.error(), run);
     auto vms = api::ask<api::Vms>(run, {.verb = wire::Verb::vms}, wait);
     if (!vms) return explained(vms.error(), run);
@@ -37,11 +30,19 @@ api::Or<Survey> survey(const std::filesystem::path& run, api::Client::Wait wait)
     if (!status) return explained(status.error(), run);
 
     findings->machine = machine_findings(run, status->node);
-    status->machine_faults.emplace();
-    for (const api::Finding& finding : findings->machine)
-        status->machine_faults->push_back({finding.cause, finding.remedy});
-    Assessment assessment = assess({*status, *vms, *paths, *findings});
-    return Survey{std::move(assessment), std::move(*status), static_cast<api::Vms&&>(*vms)};
+    return Answers{std::move(*status), static_cast<api::Vms&&>(*vms),
+                   static_cast<api::Paths&&>(*paths), static_cast<api::Findings&&>(*findings)};
+}
+
+api::Or<Survey> survey(const std::filesystem::path& run, api::Client::Wait wait) {
+    auto answers = ask_all(run, wait);
+    if (!answers) return tl::unexpected(answers.error());
+    auto& [status, vms, paths, findings] = *answers;
+    status.machine_faults.emplace();
+    for (const api::Finding& finding : findings.machine)
+        status.machine_faults->push_back({finding.cause, finding.remedy});
+    Assessment assessment = assess({status, vms, paths, findings});
+    return Survey{std::move(assessment), std::move(status), std::move(vms)};
 }
 
 }  // namespace inquest::health

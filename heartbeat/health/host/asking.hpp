@@ -8,17 +8,25 @@
 
 namespace inquest::health {
 
+/// What assess() reads, with a new look at this machine.
+struct Answers {
+    api::Answer<api::Status> status;
+    api::Vms vms;
+    api::Paths paths;
+    api::Findings findings;
+};
+
+/// An error names what the machine shows of inquestd.
+api::Or<Answers> ask_all(const std::filesystem::path& run,
+                         api::Client::Wait wait = api::Client::Wait::bounded);
+
 struct Survey : Assessment {
     api::Answer<api::Status> status;  ///< with `machine_faults`, which its `json` lacks
     api::Vms vms;
 };
 
-/// An error names what the machine shows of inquestd.
+/// Assesses the answers of ask_all().
 api::Or<Survey> survey(const std::filesystem::path& run,
                        api::Client::Wait wait = api::Client::Wait::bounded);
-
-/// Empty from a daemon before release 0.5.
-api::Or<api::Findings> ask_findings(const std::filesystem::path& run,
-                                    api::Client::Wait wait = api::Client::Wait::bounded);
 
 }  // namespace inquest::health

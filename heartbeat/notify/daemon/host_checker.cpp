@@ -53,7 +53,6 @@ void HostChecker::tick() {
         else
             schedule_ = {};
     } else if (asking_ && asking_->is_readable(Duration::zero())) {
-        // A daemon before release 0.5 refuses the request, and would take no result either.
         const auto known =
             api::parse<api::Findings>(asking_->receive(api::Client::Wait::bounded).value_or(""));
         asking_.reset();

@@ -103,7 +103,7 @@ void Notifier::read_targets() {
 void Notifier::ask_slow_replies() {
     const auto vms = api::ask<api::Vms>(folders_.run);
     const auto paths = api::ask<api::Paths>(folders_.run);
-    const auto findings = health::ask_findings(folders_.run);
+    const auto findings = api::ask<api::Findings>(folders_.run);
     if (!vms || !paths || !findings) return;
     slow_ = {*vms, *paths, *findings};
     slow_due_ = ticks_ + slow_ticks;

@@ -321,7 +321,7 @@ def test_a_feed_that_fails_is_reported(lab: Lab) -> None:
     expect(shown.code == 3 and "the write fails" in shown.out, f"status says so: {shown}")
     checks = json.loads(lab.run("n3", "inquest", "doctor", "--json").out)["checks"]
     (found,) = (check for check in checks if check["name"] == "watchdog")
-    expect(found["state"] == "failed" and "cannot be fed" in found["what"], f"doctor too: {found}")
+    expect(found["state"] == "failed" and "write fails" in found["what"], f"doctor too: {found}")
 
 
 @needs(**MEMBERS)

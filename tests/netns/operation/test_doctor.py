@@ -36,7 +36,7 @@ def failing_targets(lab: Lab) -> list[dict]:
 @needs(nodes=3, members="ledger")
 def test_only_a_blocked_bus_is_blamed_on_its_port(lab: Lab) -> None:
     lab.must("n3", "nft", DROP_BUS)
-    expect("open UDP port 7741" in await_bus_row(lab, "bus-down"), "a firewall")
+    expect("Allow UDP port 7741" in await_bus_row(lab, "bus-down"), "a firewall")
     lab.cut_switch("sw-a")
     expect("port 7741" not in await_bus_row(lab, "path-down"), "a dead switch")
     lab.kill("n3")

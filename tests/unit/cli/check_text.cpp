@@ -45,7 +45,6 @@ TEST_CASE("check: the worst problem decides, and comes first") {
         {R"({"fenceable":[{"node":"n2","state":"unfenceable"}]})", "WARNING - n2 cannot be"},
         {R"({"vms":[{"name":"web","state":"paused"}]})", "WARNING - web is paused"},
         {R"({"vms":[{"name":"a|b\nc","down_ms":1}]})", "CRITICAL - a/b?c is down"},
-        {R"({"matrix":{"faults":["a","b","c","d","e"]}})", "WARNING - a, b, c, d, e, 2/2"},
         {R"({"matrix":{"path_faults":[{"path":"a"},{"path":"b"},{"path":"c"},{"path":"d"}]}})",
          "WARNING - the path a is down, the path b is down, the path c is down, 1 more, 2/2"},
     };

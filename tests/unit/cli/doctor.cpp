@@ -106,14 +106,5 @@ TEST_CASE("doctor: a flood of advice fits a request, and displaces no warning") 
     CHECK(wire::parse_request(wire::to_text(request)).has_value());
 }
 
-TEST_CASE("doctor: a row points to the item of its missing node") {
-    api::Checks checks{{"bus on a", Check::warning, "", "own", "node-lost", "n3"},
-                       {"bus on b", Check::warning, "", "own", "node-lost", "n2"}};
-    point_to_causes(checks, {.node = "n1", .advice = {item_on("n3", "node-stopped")}});
-    CHECK(checks[0].code == "node-stopped");
-    CHECK(checks[0].remedy == "n3 is away; see node-stopped in `inquest health`");
-    CHECK(checks[1].remedy == "own");
-}
-
 }  // namespace
 }  // namespace inquest::cli::doctor_tests

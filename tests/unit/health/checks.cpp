@@ -1,0 +1,150 @@
+// The rows that the rules give `inquest doctor`.
+#include "heartbeat/health/checks.hpp"
+
+#include "tests/unit/health/node_view.hpp"
+
+#include <doctest/doctest.h>
+#include <fmt/format.h>
+
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace inquest::health::test::checks_test {
+namespace {
+
+using api::Check;
+using api::VmState;
+using V = NodeView;
+
+api::Checks rows_of(NodeView& view, api::Checks probes = {}) {
+    return judged_checks(std::move(probes), view.status, view.after());
+}
+
+std::string outline(const api::Checks& checks) {
+    std::string text;
+    for (const Check& check : checks)
+        text += fmt::format("{} {} [{}] ", word(check.state), check.name, check.code);
+    return text;
+}
+
+void cut_bus(V& v, PathState heartbeats) {
+    v.paths.paths[0].peers[0].bus = api::BusLink{};
+    v.paths.paths[0].peers[0].state = heartbeats;
+}
+
+void lose_storage(V& v, const std::string& node) {
+    v.vms.vms[0].findings = {{"storage-lost", node, "reads hang", "it waits", true}};
+}
+
+struct Case {
+    void (*fault)(V&);
+    const char* rows;
+};
+
+// clang-format off
+constexpr Case cases[] = {
+    {[](V&) {}, ""},
+    {[](V& v) { v.n3().has_duplicate = true; }, "failed machine of n3 [node-duplicate] "},
+    {[](V& v) { v.n3().config_differs = true; }, "warning configuration of n3 [config-differs] "},
+    {[](V& v) { v.n3().state_disk = wire::StateDisk::full; },
+     "failed state disk of n3 [state-disk] "},
+    {[](V& v) { v.status.removed = true; }, "failed member [node-removed] "},
+    {[](V& v) { v.status.quorate = false; }, "warning quorum [no-quorum] "},
+    {[](V& v) { v.status.lease_remaining = 0s; }, "warning lease [no-lease] "},
+    {[](V& v) { v.status.isolated = true; v.status.lease_remaining = 0s; },
+     "warning lease [no-lease] warning hearing [no-quorum] "},
+    {[](V& v) { v.status.cannot_testify = "woke late"; },
+     "warning waking in time [node-overloaded] "},
+    {[](V& v) { v.status.watchdog.trouble = "busy"; }, "warning watchdog [watchdog-not-open] "},
+    {[](V& v) { v.status.watchdog = {.open = true, .holder_error = "it has died"}; },
+     "failed watchdog [watchdog-not-fed] failed holder [watchdog-no-holder] "},
+    {[](V& v) { v.vms.rooms[0].ready = false; }, "warning guard [node-takes-no-vms] "},
+    {[](V& v) { v.vms.rooms[1].ready = false; }, ""},
+    {[](V& v) { v.status.fence[0].ready = false; }, "warning fencing [fence-device-failed] "},
+    {[](V& v) { v.status.fence[0].ready = false; v.status.fence[0].from = "n2"; }, ""},
+    {[](V& v) { v.status.fence[0].ready = false; v.status.quorate = false; },
+     "warning quorum [no-quorum] warning fencing [fence-device-failed] "},
+    {[](V& v) { v.status.contradicted = {{"n3", "bmc", Contradiction::Evidence::false_fence}}; },
+     "warning fencing of n3 [false-fence] "},
+    {[](V& v) { v.status.removed_machines = {{"n4", "cut", "confirm"}}; },
+     "warning fencing of n4 [removed-machine] "},
+    {[](V& v) { cut_bus(v, PathState::fresh); }, "warning bus on lan-a [bus-down] "},
+    {[](V& v) { cut_bus(v, PathState::silent); v.n3().relayed = true; },
+     "warning bus on lan-a [path-down] "},
+    {[](V& v) { cut_bus(v, PathState::silent); v.lose_n3(30s); },
+     "warning bus on lan-a [node-failed] "},
+    {[](V& v) { v.status.path_warnings = {{.cause = api::WarningCause::mtu, .paths = {"lan-a"},
+                                           .peers = {"n3"}}}; }, "warning lan-a mtu [path-mtu] "},
+    {[](V& v) { v.status.shared_paths = {{"a and b", "eth0", "part them"}}; },
+     "warning a and b [paths-share-a-part] "},
+    {[](V& v) { v.vm().down = 5min; }, "failed vm 101 [vm-down] "},
+    {[](V& v) { v.vm().state = VmState::failed; }, ""},
+    {[](V& v) { v.vm().state = VmState::failed; v.vm().owner = "n1"; },
+     "warning vm 101 [vm-failed] "},
+    {[](V& v) { lose_storage(v, "n3"); }, "warning vm 101 [vm-storage-lost] "},
+    {[](V& v) { lose_storage(v, "n1"); }, "failed vm 101 [vm-storage-lost] "},
+    {[](V& v) { v.vms.vms[0].findings = {{"snapshots", "n3"}}; }, "ok vm 101 [] "},
+};
+// clang-format on
+
+}  // namespace
+
+TEST_CASE("checks: each fault has its rows and their states, also while it is muted") {
+    for (const Case& one : cases) {
+        NodeView view;
+        one.fault(view);
+        const api::Checks rows = rows_of(view);
+        CHECK(outline(rows) == one.rows);
+        for (const Check& row : rows) {
+            CHECK((!row.is_fault() || !row.remedy.empty()));
+            view.findings.mutes.push_back({row.code, "", "root", "2028-01-01T00:00:00Z"});
+        }
+        CHECK(outline(rows_of(view)) == one.rows);
+    }
+}
+
+TEST_CASE("checks: a silent path has the remedy of its item") {
+    NodeView view;
+    view.n3().paths[0].state = PathState::silent;
+    view.status.matrix.path_faults = {{{"lan-a", "", "lan-a is down (sw-a)"}}};
+    const Check row = rows_of(view, {{"path lan-a", Check::ok, "192.0.2.1 on eth0"}}).at(0);
+    CHECK(row.state == Check::warning);
+    CHECK(row.what == "192.0.2.1 on eth0; no heartbeats from n3");
+    CHECK(row.remedy == view.after().list.findings.at(0).remedy);
+}
+
+TEST_CASE("checks: a row points to the item of its missing node") {
+    NodeView view;
+    view.n3().verdict = Verdict::left;
+    const api::Checks rows =
+        rows_of(view, {{"bus on a", Check::warning, "", "own", "node-lost", "n3"},
+                       {"bus on b", Check::warning, "", "own", "node-lost", "n2"}});
+    CHECK(rows.at(0).code == "node-stopped");
+    CHECK(rows.at(0).remedy == "n3 has left; see node-stopped in `inquest health`");
+    CHECK(rows.at(1).remedy == "own");
+}
+
+TEST_CASE("checks: a row that an inquestd of 0.5 has sent is not repeated") {
+    NodeView view;
+    view.status.lease_remaining = 0s;
+    CHECK(rows_of(view, {{"lease", Check::warning, "no lease", "wait", "no-lease"}}).size() == 1);
+}
+
+TEST_CASE("checks: without a daemon there is one failed row") {
+    const Assessment silence = assess_silence("n1", "", {"no reply", "refused", "start it"});
+    CHECK(outline(judged_checks({}, {}, silence)) == "failed inquestd [daemon-silent] ");
+}
+
+TEST_CASE("checks: a node without quorum says what becomes of its VMs") {
+    NodeView view("n3");
+    view.status.quorate = false;
+    const auto impact = [&] { return view.after().list.findings.at(0).impact; };
+    CHECK(impact() == "Unless the quorum returns, n3 halts 1 VM within 29 s.");
+    view.vms.vms[0].on_isolation = OnIsolation::keep_running;
+    CHECK(impact() == "n3 starts no guarded VM until the quorum returns.");
+    view.status.armed = false;
+    CHECK(impact().empty());
+}
+
+}  // namespace inquest::health::test::checks_test
