@@ -7,7 +7,7 @@ namespace inquest {
 
 /// n1 and n2 have joined, n3 is an invited witness; two paths; one key.
 inline ClusterState agreed_cluster() {
-    ClusterState state;
+    ClusterState state{.level = supported_level};
     state.name = "lab";
     state.uuid.fill(std::byte{0xc5});
     state.generation = 1;

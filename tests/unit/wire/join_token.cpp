@@ -98,7 +98,6 @@ TEST_CASE("a whole token with which nobody could join is malformed") {
 TEST_CASE("the token of the largest cluster can be read") {
     JoinToken large = token();
     ClusterState& cluster = large.cluster;
-    cluster.level = supported_level;
     const std::string name(name_bytes_max, 'n');
     const std::string address(address_bytes_max, ':');
     cluster.paths.assign(paths_max, {.name = name, .fate = name});

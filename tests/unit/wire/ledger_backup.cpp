@@ -92,7 +92,6 @@ TEST_SUITE("wire: ledger backup") {
         ClusterState state = agreed_cluster();
         for (std::size_t i = state.tombstones.size(); i < tombstones_max; ++i)
             state.tombstones.push_back({MemberId(3), std::string(name_bytes_max, 't'), 1000});
-        state.level = supported_level;
         const ClusterLimits most = limits_at(supported_level);
         state.vms.list.resize(most.vms);
         for (std::size_t i = 0; i < most.vms; ++i) {

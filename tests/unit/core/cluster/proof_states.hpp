@@ -30,7 +30,7 @@ struct ProofCluster : VmsTold {
         condemn(told);
         told.accept(begin(told, fence_level, {id(1)}));
         told.accept(answer(told, 0, id(1)));
-        if (condemnation(told).attempt->check == PowerCheck::due) check_silence(told);
+        if (condemnation(told).power_index != 0) check_silence(told);
         accept(given(1, 1, 2));
     }
 
