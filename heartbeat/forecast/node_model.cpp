@@ -172,7 +172,7 @@ NodeModel model_of(const ClusterState& state, const AgreedMember& member, const 
                    const CorosyncWait& corosync_wait) {
     NodeModel model;
     model.corosync_wait = corosync_wait;
-    model.state.level = state.level;
+    model.state.level = std::max(state.level, oldest_running_level);
     model.state.armed = state.armed;
     model.state.timing = state.timing;
     model.state.paths = state.paths;

@@ -52,7 +52,7 @@ void SteadyHosts::sampled(const World& world) {
             continue;
         }
         const Hypervisor& hypervisor = hypervisor_at(world, host);
-        if (!hypervisor.has_bridge || hypervisor.has_look_alikes ||
+        if (!hypervisor.has_bridge || !hypervisor.has_emulator || hypervisor.has_look_alikes ||
             hypervisor.uplink_outage().has(world.now()) ||
             hypervisor.memory_free_mib() < world.vms() * vm_mib ||
             truth_.is_in_maintenance(*truth_.state().member(machine.self())))

@@ -38,7 +38,8 @@ bool may_end_guest(const Event& event) {
         return event.defect != Defect::none;
     if (event.verb == Verb::maintenance || event.verb == Verb::look_alike)
         return event.word != "off";
-    if (event.verb == Verb::uplink || event.verb == Verb::bridge) return event.word != "on";
+    if (event.verb == Verb::uplink || event.verb == Verb::bridge || event.verb == Verb::emulator)
+        return event.word != "on";
     return std::ranges::count(harmless, event.verb) == 0;
 }
 

@@ -101,6 +101,7 @@ std::string meaning(const Event& event, const ClusterConfig& cluster) {
         case Verb::uplink: return "the uplink of the guests on " + who + " is " + event.word;
         case Verb::look_alike: return "the look-alike disks of " + who + " are " + event.word;
         case Verb::bridge: return "the bridge of " + who + " is " + event.word;
+        case Verb::emulator: return "the emulator of " + who + " is " + event.word;
         case Verb::stop: return who + "'s daemon says goodbye and ends";
         case Verb::fence_fails: return who + "'s fence device does not answer";
         case Verb::fence_lies: return who + "'s fence device lies";

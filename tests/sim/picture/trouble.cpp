@@ -70,6 +70,7 @@ bool mends(const Event& event) {
         case Verb::upgrade:
         case Verb::memory:
         case Verb::bridge:
+        case Verb::emulator:
         case Verb::look_alike:
         case Verb::fence_fails:
         case Verb::fence_lies:
@@ -228,6 +229,7 @@ bool undoes(const Event& later, const Effect& effect) {
         case Verb::upgrade:
         case Verb::memory:
         case Verb::bridge:
+        case Verb::emulator:
         case Verb::look_alike:
         case Verb::fence_fails:
         case Verb::fence_lies:
@@ -307,19 +309,19 @@ bool undoes(const Event& later, const Effect& effect) {
 
 Trouble::Kind kind_of(const Event& event) {
     if (mends(event)) return Trouble::Kind::mending;
-    const bool instant = event.verb == Verb::clock_step || event.verb == Verb::lose_disk ||
-                         event.verb == Verb::damage_disk || event.verb == Verb::reset ||
-                         event.verb == Verb::fence_fails || event.verb == Verb::fence_lies ||
-                         event.verb == Verb::fence_swap || event.verb == Verb::fence_mend ||
-                         event.verb == Verb::bmc_identity || event.verb == Verb::disk_copy ||
-                         event.verb == Verb::fence_slow || event.verb == Verb::fence_refuses ||
-                         event.verb == Verb::storage_cut || event.verb == Verb::storage_restore ||
-                         event.verb == Verb::upgrade || event.verb == Verb::memory ||
-                         event.verb == Verb::bridge || event.verb == Verb::look_alike ||
-                         event.verb == Verb::uplink || event.verb == Verb::migration_slow ||
-                         event.verb == Verb::proxmox || event.verb == Verb::multipath ||
-                         !event.vms.empty() || is_errand(event.verb) || is_of_clones(event.verb) ||
-                         event.verb == Verb::active_leg;
+    const bool instant =
+        event.verb == Verb::clock_step || event.verb == Verb::lose_disk ||
+        event.verb == Verb::damage_disk || event.verb == Verb::reset ||
+        event.verb == Verb::fence_fails || event.verb == Verb::fence_lies ||
+        event.verb == Verb::fence_swap || event.verb == Verb::fence_mend ||
+        event.verb == Verb::bmc_identity || event.verb == Verb::disk_copy ||
+        event.verb == Verb::fence_slow || event.verb == Verb::fence_refuses ||
+        event.verb == Verb::storage_cut || event.verb == Verb::storage_restore ||
+        event.verb == Verb::upgrade || event.verb == Verb::memory || event.verb == Verb::bridge ||
+        event.verb == Verb::emulator || event.verb == Verb::look_alike ||
+        event.verb == Verb::uplink || event.verb == Verb::migration_slow ||
+        event.verb == Verb::proxmox || event.verb == Verb::multipath || !event.vms.empty() ||
+        is_errand(event.verb) || is_of_clones(event.verb) || event.verb == Verb::active_leg;
     return instant ? Trouble::Kind::instant : Trouble::Kind::lasting;
 }
 

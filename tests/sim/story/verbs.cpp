@@ -40,6 +40,8 @@ constexpr std::array entries{
           "it has so much memory for guests; a VM takes 1024 MiB"),
     there("bridge", Verb::bridge, Shape::nodes_switch, "NODE... on|off",
           "without its bridge no guest starts there or migrates in"),
+    there("emulator", Verb::emulator, Shape::nodes_switch, "NODE... on|off",
+          "while it is off each start there fails, and no check foresees that"),
     there("look-alike", Verb::look_alike, Shape::nodes_switch, "NODE... on|off",
           "the names of `san` and `nas` lead to old replicas there, from which a guest would boot"),
     there("guard-crash", Verb::guard_crash, Shape::nodes, "NODE...",

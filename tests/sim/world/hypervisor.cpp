@@ -424,6 +424,7 @@ std::string Hypervisor::lack(const VmUuid& uuid) const {
     const auto known = domains_.find(uuid);
     if (known != domains_.end() && is_active(known->second.seen.run_state)) return "";
     if (!has_bridge) return "Cannot get interface MTU on 'br0': No such device";
+    if (!has_emulator) return "QEMU exited with code 1";
     // A container's memory is only a limit.
     if (is_container(uuid)) return "";
     return memory_free_mib() < vm_mib ? "cannot set up guest memory: Cannot allocate memory" : "";

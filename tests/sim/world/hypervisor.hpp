@@ -4,6 +4,7 @@
 // ask the hook first. No lock protects an image, so only Inquest keeps a VM from running twice.
 #pragma once
 
+#include "heartbeat/core/cluster/cluster_state.hpp"
 #include "tests/sim/world/ceph_cluster.hpp"
 #include "tests/sim/world/corosync.hpp"
 #include "tests/sim/world/host_storage.hpp"
@@ -157,6 +158,7 @@ class Hypervisor {
     /// So many MiB for guests. Until then every VM of a world fits.
     void set_memory(std::size_t mib) { memory_mib_ = static_cast<std::uint32_t>(mib); }
     bool has_bridge = true;
+    bool has_emulator = true;
     bool has_look_alikes = false;
     bool has_multipath = false;
     std::shared_ptr<DiskNotes> notes = std::make_shared<DiskNotes>();

@@ -27,6 +27,7 @@ enum class Verb : std::uint8_t {
     upgrade,        ///< its next daemon reads the newest level
     memory,         ///< how much memory a machine has for guests
     bridge,         ///< whether a machine has the bridge that guests need
+    emulator,       ///< whether QEMU starts on a machine
     look_alike,     ///< whether a machine has replicas under the names of the shared disks
     guard_crash,    ///< whoever knows of its guests dies, and is started again in a while
     corosync_cut,  ///< its hypervisor has no quorum for a while: guests run on and end, none starts

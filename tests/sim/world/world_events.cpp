@@ -116,6 +116,9 @@ void World::apply_to(const Event& event, std::size_t place) {
             if (Guard* guard = host.guard())
                 guard->hypervisor().has_look_alikes = event.word == "on";
             break;
+        case Verb::emulator:
+            if (Guard* guard = host.guard()) guard->hypervisor().has_emulator = event.word == "on";
+            break;
         case Verb::bridge:
             if (Guard* guard = host.guard()) guard->hypervisor().has_bridge = event.word == "on";
             break;
