@@ -10,9 +10,3 @@ if [ -n "$coming" ] && [ -n "$oldest" ] && dpkg --compare-versions "$coming" lt 
         "$oldest, which older versions cannot read: install $oldest or later" >&2
     exit 1
 fi
-if [ -n "$coming" ] && [ -e /etc/inquest/migration-tls ] &&
-    dpkg --compare-versions "$coming" lt "0.4.0~"; then
-    echo "inquest: refusing the downgrade to $coming, which would leave libvirt's TLS port open" \
-        "to an old cluster key: run 'inquest-migration off' first" >&2
-    exit 1
-fi

@@ -71,6 +71,33 @@ def test_the_hook_holds_no_domain_under_the_daemon_of_an_older_release(tmp_path)
     assert (tmp_path / "caught-up").exists()
 
 
+@pytest.mark.parametrize(
+    ("status", "code"),
+    [
+        ("", 0),
+        ('{"version":"0.1.0","cluster":"lab","ledger":true}', 1),
+        ('{"version":"0.4.0","level":3,"cluster":"lab","ledger":true}', 1),
+        ('{"version":"0.5.0","level":3,"cluster":"lab","ledger":true}', 1),
+        ('{"version":"0.5.0","level":0,"cluster":"lab","ledger":false}', 0),
+        ('{"version":"0.5.0","level":4,"cluster":"lab","ledger":true}', 0),
+        ('{"version":"0.6.0","level":3,"cluster":"lab","ledger":true}', 0),
+    ],
+)
+def test_a_running_cluster_below_level_4_is_refused(tmp_path: Path, status: str, code: int) -> None:
+    program = tmp_path / "inquest"
+    program.write_text(f"#!/bin/sh\necho '{status}'\nexit 4\n")
+    program.chmod(0o755)
+    script = ROOT / "packaging/debian/refuse-old-level.sh"
+    said = output("sh", "-e", script, "upgrade", code=code, PATH=f"{tmp_path}:/usr/bin:/bin")
+    assert ("0.5 first" in said) == (code == 1)
+
+
+def test_each_package_with_a_daemon_checks_the_level() -> None:
+    for name in ("inquest", "inquest-guardd"):
+        (package,) = (one for one in PACKAGES if one.name.startswith(f"{name}_"))
+        assert "below level 4" in output("dpkg-deb", "--info", package, "preinst")
+
+
 def test_help_and_man_pages_agree(root):
     for program in root.glob("usr/*bin/*"):
         page = output("man", "-M", root / "usr/share/man", program.name, MANWIDTH="500")

@@ -15,6 +15,7 @@
 #include "heartbeat/cli/commands/upgrade_notice.hpp"
 #include "heartbeat/cli/commands/vm_drain.hpp"
 #include "heartbeat/cli/text/versions.hpp"
+#include "heartbeat/core/settings/level.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
 
 #include <fmt/format.h>
@@ -270,8 +271,13 @@ class Upgrade {
 }  // namespace
 
 wire::Exit run_upgrade(const Command& command) {
-    const auto status =
-        ledger(command).and_then([&](const Json&) { return ask<api::Status>(command); });
+    const Or<Json> known = ledger(command);
+    if (!known) return refused(known.error());
+    const bool has_joined = !text_of(*known, "cluster").empty();
+    if (has_joined && number_of(*known, "level").value_or(0) < oldest_running_level)
+        return refused("nothing is upgraded", "this cluster is below level 4",
+                       "upgrade all nodes to 0.5 first, and wait for that level");
+    const auto status = ask<api::Status>(command);
     if (!status) return refused(status.error());
     say_upgrade_notices(command);
     warn_of_unshared_disks(command, *status);
