@@ -73,8 +73,8 @@ def confirm_disk(lab: Lab, guest: str) -> None:
     eventually(has_place, f"{guest} runs, or its disk is confirmed", 180)
 
 
-def boot(lab: Lab, release: Path, binaries: Path) -> None:
-    """Returns when the VMs of the old ledger run again."""
+def unpack(lab: Lab, release: Path, binaries: Path) -> Plan:
+    """Three nodes with that release's files. No inquestd runs yet."""
     plan = Plan(nodes=3, disk=True, vms=2, members="nobody", binaries=str(binaries))
     lab.up(plan)
     with power.disk(lab.name).open("r+b") as disk:
@@ -86,6 +86,21 @@ def boot(lab: Lab, release: Path, binaries: Path) -> None:
             Path(old, "etc/inquest/boot-id").unlink()
             shutil.copytree(f"{old}/etc/inquest", home / "etc", dirs_exist_ok=True)
             shutil.copytree(f"{old}/var/lib/inquest", home / "state", dirs_exist_ok=True)
+    return plan
+
+
+def backup_alone(lab: Lab, node: str) -> str:
+    """The state that a node replays from its own ledger. Without a majority it adds no entry."""
+    lab.start(node)
+    lab.must(node, "inquest", "ledger", "backup", "/tmp/alone.backup")
+    backup = lab.must(node, "cat", "/tmp/alone.backup").out
+    lab.kill(node)
+    return backup
+
+
+def boot(lab: Lab, release: Path, binaries: Path) -> None:
+    """Returns when the VMs of the old ledger run again."""
+    plan = unpack(lab, release, binaries)
     for node in plan.node_names():
         lab.start(node)
     await_all(lab, "alive")

@@ -58,7 +58,7 @@ TEST_CASE("compat 095efd3: a member's ledger opens, with all that was agreed") {
         CHECK(vm.drift == VmDrift{});
     }
     check_settings(state);
-    // Members of that release read the snapshots of this one until all are upgraded.
+    // A snapshot or a backup from before the rise keeps the old form.
     const wire::Bytes bytes = wire::encode(state);
     CHECK(wire::level_of_state(bytes) == Level{3});
     CHECK(wire::decode_state(bytes) == state);

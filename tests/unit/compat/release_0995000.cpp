@@ -45,7 +45,7 @@ TEST_CASE("compat 0995000: a member's ledger opens, with all that was agreed") {
         CHECK(vm.owner.has_value() == (vm.target_role == TargetRole::running));
         CHECK(vm.drift == VmDrift{});
     }
-    // Members of the first release read the snapshots of this one until all are upgraded.
+    // A snapshot or a backup from before the rise keeps the old form.
     const wire::Bytes bytes = wire::encode(state);
     CHECK(wire::level_of_state(bytes) == Level{0});
     CHECK(wire::decode_state(bytes) == state);
@@ -55,6 +55,7 @@ TEST_CASE("compat 0995000: a backup and a token are read") {
     const auto backup = wire::decode_backup(store::contents(kept("0995000", "cluster.backup")));
     REQUIRE(backup.has_value());
     CHECK(backup->state.vms.list.size() == 2);
+    CHECK(wire::encode(*backup) == store::contents(kept("0995000", "cluster.backup")));
     const auto token = wire::decode_token(store::contents(kept("0995000", "token.txt")));
     CHECK(token == tl::unexpected(wire::TokenRefusal::outdated));
 }

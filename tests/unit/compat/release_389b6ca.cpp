@@ -45,7 +45,7 @@ TEST_CASE("compat 389b6ca: a member's ledger opens, with all that was agreed") {
         CHECK(vm.drift == VmDrift{});
     }
     CHECK(state.vms.list.front().settings.shutdown_timeout == 90s);
-    // Members of that release read the snapshots of this one until all are upgraded.
+    // A snapshot or a backup from before the rise keeps the old form.
     const wire::Bytes bytes = wire::encode(state);
     CHECK(wire::level_of_state(bytes) == Level{2});
     CHECK(wire::decode_state(bytes) == state);

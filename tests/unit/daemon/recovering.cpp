@@ -10,6 +10,7 @@
 #include "heartbeat/wire/bus/cluster_codec.hpp"
 #include "heartbeat/wire/bus/ledger_backup.hpp"
 #include "tests/unit/agreement/agreed_cluster.hpp"
+#include "tests/unit/compat/kept.hpp"
 #include "tests/unit/core/cluster/vm_states.hpp"
 #include "tests/unit/store/files.hpp"
 
@@ -162,6 +163,21 @@ TEST_SUITE("daemon: recovering") {
         const auto after = wire::decode_state(begun->snapshot.bytes);
         REQUIRE(after.has_value());
         CHECK(after->removed_machines.size() == 2);
+    }
+
+    TEST_CASE("the backup of every release begins a generation at the current level") {
+        for (const char* release : {"0995000", "389b6ca", "095efd3", "dbe9fb9"}) {
+            CAPTURE(release);
+            const std::string text = store::contents(test::kept(release, "cluster.backup"));
+            ClusterState base = wire::decode_backup(text).value().state;
+            base.keys = {test::key(1)};
+            const auto begun = new_generation(base, ledger::Term(9),
+                                              Recovered{2, MemberId(1), test::key(2), "root", 5});
+            REQUIRE(begun.has_value());
+            const ClusterState after = wire::decode_state(begun->snapshot.bytes).value();
+            CHECK((after.level == supported_level && after.vms.list.size() == 2));
+            CHECK(after.recovery.value().power_on);
+        }
     }
 
     TEST_CASE("without a word nothing is begun") {
