@@ -45,7 +45,7 @@ def test_a_rolling_upgrade_and_a_purge(nodes):
         log = Logbook(cluster)
         before = nodes[0].ask("status")
         expect(before["version"] == earlier_release.LAST_VERSION, "the last release runs")
-        commands = manual.commands("docs/reference/upgrade.md#from-010")
+        commands = manual.commands("docs/reference/upgrade.md#packages-first")
         install, upgrade = (one.text for one in commands if one.node == "n1")
         with log.chore(install):
             on_all(nodes, lambda node: type_in(node, install))

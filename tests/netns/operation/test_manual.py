@@ -38,7 +38,7 @@ ELSEWHERE = {
     "docs/reference/storage.md#by-hand": "tests/netns/storage/test_ceph.py",
     "docs/reference/storage.md#nfs": "tests/rack/nfs.py",
     "docs/reference/upgrade.md#one-node-after-the-other": "tests/nodes/test_packages.py",
-    "docs/reference/upgrade.md#from-010": "tests/nodes/test_last_release.py",
+    "docs/reference/upgrade.md#packages-first": "tests/nodes/test_last_release.py",
 }
 THREE = ["n1", "n2", "n3"]
 
