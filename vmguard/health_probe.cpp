@@ -2,6 +2,7 @@
 
 #include "heartbeat/base/descriptor.hpp"
 #include "heartbeat/base/service/clocks.hpp"
+#include "heartbeat/base/service/program_output.hpp"
 
 #include <fmt/format.h>
 
@@ -15,11 +16,9 @@
 #include <netdb.h>
 #include <netinet/in.h>
 #include <poll.h>
-#include <spawn.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
 #include <system_error>
-#include <thread>
 #include <unistd.h>
 
 namespace inquest::vmguard {
@@ -102,52 +101,24 @@ HealthResult check_tcp(const std::string& host, const std::string& port, Duratio
 
 // ---- Programs -----------------------------------------------------------------------------------
 
-std::vector<char*> pointers_to(std::vector<std::string>& texts) {
-    std::vector<char*> pointers;
-    for (std::string& text : texts) pointers.push_back(text.data());
-    pointers.push_back(nullptr);
-    return pointers;
-}
-
 /// In a process group of its own, and with only `environment`. `output`: -1 drops it.
-tl::expected<pid_t, int> spawn(std::vector<std::string> words, std::vector<std::string> environment,
-                               int output) {
+Result<pid_t> spawn(const std::vector<std::string>& words, std::vector<std::string> environment,
+                    int output) {
     const Descriptor null(::open("/dev/null", O_RDWR | O_CLOEXEC));
-    if (!null.is_open()) return tl::unexpected(errno);
+    if (!null.is_open()) return failed(errno);
     environment.emplace_back("PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin");
-    posix_spawn_file_actions_t actions;
-    ::posix_spawn_file_actions_init(&actions);
-    ::posix_spawn_file_actions_adddup2(&actions, null.get(), STDIN_FILENO);
-    ::posix_spawn_file_actions_adddup2(&actions, output < 0 ? null.get() : output, STDOUT_FILENO);
-    ::posix_spawn_file_actions_adddup2(&actions, null.get(), STDERR_FILENO);
-    ::posix_spawn_file_actions_addclosefrom_np(&actions, STDERR_FILENO + 1);
-    posix_spawnattr_t attributes;
-    ::posix_spawnattr_init(&attributes);
-    sigset_t all;
-    ::sigfillset(&all);
-    ::posix_spawnattr_setsigdefault(&attributes, &all);
-    ::posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETSID | POSIX_SPAWN_SETSIGDEF);
-    pid_t child = 0;
-    const int error = ::posix_spawnp(&child, words[0].c_str(), &actions, &attributes,
-                                     pointers_to(words).data(), pointers_to(environment).data());
-    ::posix_spawnattr_destroy(&attributes);
-    ::posix_spawn_file_actions_destroy(&actions);
-    if (error != 0) return tl::unexpected(error);
-    return child;
+    return service::start_program(service::c_strings(words),
+                                  {null.get(), output < 0 ? null.get() : output, null.get()},
+                                  service::Session::own, service::c_strings(environment));
 }
 
 /// Returns its wait status; nothing: it was late. Its process group is killed either way, before
 /// the child is reaped and its ID can be used again.
 std::optional<int> finish(pid_t child, Duration timeout) {
-    const Instant deadline = boot_now() + timeout;
-    siginfo_t ended{};
-    while (::waitid(P_PID, static_cast<id_t>(child), &ended, WEXITED | WNOHANG | WNOWAIT) == 0 &&
-           ended.si_pid == 0 && boot_now() < deadline)
-        std::this_thread::sleep_for(std::chrono::milliseconds(20));
+    const bool has_ended = service::ends_within(child, timeout);
     ::kill(-child, SIGKILL);
-    int status = 0;
-    ::waitpid(child, &status, 0);
-    return ended.si_pid == 0 ? std::nullopt : std::optional(status);
+    const int status = service::reap(child);
+    return has_ended ? std::optional(status) : std::nullopt;
 }
 
 HealthResult check_program(const Tasks::HealthProbe& probe, Duration timeout) {
@@ -160,7 +131,7 @@ HealthResult check_program(const Tasks::HealthProbe& probe, Duration timeout) {
         spawn({path}, {"INQUEST_VM=" + probe.name, "INQUEST_VM_UUID=" + uuid_text(probe.uuid)}, -1);
     if (!child)
         return {Outcome::unusable,
-                fmt::format("{} does not start ({})", path, error_text(child.error()))};
+                fmt::format("{} does not start ({})", path, child.error().message())};
     const std::optional<int> status = finish(*child, timeout);
     if (!status) return {Outcome::failed, path + " timed out"};
     if (!WIFEXITED(*status))
@@ -199,7 +170,7 @@ HealthResult check_http(const std::string& url, Duration timeout) {
     const auto curl = spawn({"curl", "-q", "--silent", "--globoff", "--insecure", "--noproxy", "*",
                              "--output", "/dev/null", "--write-out", "%{http_code}", "--url", url},
                             {}, writes.get());
-    if (!curl) return {Outcome::unusable, "curl does not start (" + error_text(curl.error()) + ")"};
+    if (!curl) return {Outcome::unusable, "curl does not start (" + curl.error().message() + ")"};
     const std::optional<int> status = finish(*curl, timeout);
     const auto failed = [&](const std::string& why) {
         return HealthResult{Outcome::failed, "its web server " + why, connected.source};

@@ -65,8 +65,9 @@ bool ImageReader::start() {
     if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()) != 0) return false;
     const Descriptor other(ends[1]);
     socket_.assign({}, ends[0]);
-    child_ = service::begin_program({program_.c_str(), "--reads"}, other.get(),
-                                    service::Errors::dropped, other.get());
+    child_ = service::start_writing_to({program_.c_str(), "--reads"}, other.get(),
+                                       service::Errors::dropped, other.get())
+                 .value_or(0);
     if (child_ == 0) {
         stop();
         return false;

@@ -1,12 +1,10 @@
 #include "vmguard/hook/caller.hpp"
 
+#include "heartbeat/base/service/child.hpp"
 #include "vmguard/hook/asking.hpp"
 
 #include <algorithm>
-#include <array>
 #include <cstdlib>
-#include <spawn.h>
-#include <sys/wait.h>
 #include <unistd.h>
 #include <vector>
 
@@ -55,13 +53,8 @@ bool is_datacenter_shutting_down() {
     constexpr const char* script =
         "alarm 5; PVE::Cluster::cfs_update(); exit !grep { $_->{upid} =~ /:bulk-shutdown:/ && "
         "!$_->{endtime} } @{PVE::Cluster::get_tasklist()}";
-    const std::array<const char*, 5> words{"perl", "-MPVE::Cluster", "-e", script, nullptr};
-    pid_t child = 0;
-    int status = -1;
-    if (::posix_spawnp(&child, words[0], nullptr, nullptr, const_cast<char* const*>(words.data()),
-                       environ) == 0)
-        ::waitpid(child, &status, 0);
-    return status == 0;
+    return service::start_program({"perl", "-MPVE::Cluster", "-e", script}, {})
+               .map(service::reap) == 0;
 }
 
 TaskRecord record_of(bool is_automatic) {

@@ -1,5 +1,6 @@
 #include "vmguard/hook/cluster_request.hpp"
 
+#include "heartbeat/base/service/child.hpp"
 #include "vmguard/hook/asking.hpp"
 #include "vmguard/proxmox/config/task_record.hpp"
 
@@ -7,7 +8,6 @@
 #include <csignal>
 #include <cstdio>
 #include <fcntl.h>
-#include <spawn.h>
 #include <sys/mman.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -25,16 +25,9 @@ void ClusterRequest::make_once(const std::string& request) {
         words = {"inquest", "vm", "move", id_.c_str(), node.c_str(), "--live", "--incoming"};
         errors_ = Descriptor(::memfd_create("errors", MFD_CLOEXEC));
     }
-    words.insert(words.end(), {"--timeout", "90s", nullptr});
-    posix_spawn_file_actions_t streams;
-    ::posix_spawn_file_actions_init(&streams);
-    ::posix_spawn_file_actions_addopen(&streams, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
-    if (errors_.is_open())
-        ::posix_spawn_file_actions_adddup2(&streams, errors_.get(), STDERR_FILENO);
-    if (::posix_spawnp(&child_, words[0], &streams, nullptr, const_cast<char* const*>(words.data()),
-                       environ) != 0)
-        child_ = ended;
-    ::posix_spawn_file_actions_destroy(&streams);
+    words.insert(words.end(), {"--timeout", "90s"});
+    const Descriptor null(::open("/dev/null", O_RDONLY | O_CLOEXEC));
+    child_ = service::start_program(words, {null.get(), -1, errors_.get()}).value_or(ended);
 }
 
 bool ClusterRequest::has_ended() {

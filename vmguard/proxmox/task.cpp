@@ -38,7 +38,8 @@ Task::Task(const std::vector<std::string>& words, int input) {
     }
     pipe_ = Descriptor(ends[0]);
     const Descriptor writes(ends[1]);
-    child_ = service::begin_program(call, writes.get(), service::Errors::kept, input);
+    child_ =
+        service::start_writing_to(call, writes.get(), service::Errors::kept, input).value_or(0);
 }
 
 Task::~Task() {

@@ -1,125 +1,134 @@
 #include "heartbeat/base/service/program_output.hpp"
 
 #include "heartbeat/base/descriptor.hpp"
-#include "heartbeat/base/shortage.hpp"
 
 #include <array>
-#include <cerrno>
 #include <chrono>
-#include <csignal>
 #include <fcntl.h>
 #include <poll.h>
-#include <spawn.h>
 #include <sys/mman.h>
-#include <sys/wait.h>
-#include <thread>
-#include <unistd.h>
+#include <sys/syscall.h>
 
 namespace inquest::service {
 namespace {
 
-using std::chrono::steady_clock;
-
-/// Holds a large CIB, or all the events that a node keeps.
-constexpr std::size_t answer_bytes_max = std::size_t{32} << 20;
-
-/// A program closes its output a moment before it exits. It is killed at the deadline.
-int wait_status_of(pid_t child, steady_clock::time_point deadline) {
-    int status = -1;
-    while (::waitpid(child, &status, WNOHANG) == 0) {
-        if (steady_clock::now() >= deadline) {
-            ::kill(child, SIGKILL);
-            ::waitpid(child, &status, 0);
-            break;
-        }
-        std::this_thread::sleep_for(std::chrono::milliseconds(1));
+/// One output stream. The writing end stays open here, so only the program's exit ends the reading:
+/// a daemon that it has started may keep the pipe for ever.
+class Capture {
+ public:
+    Capture(LineReader reader, std::size_t bytes_max)
+        : reader_(std::move(reader)), bytes_max_(bytes_max) {
+        std::array<int, 2> ends{};
+        if (::pipe2(ends.data(), O_CLOEXEC) != 0) return;
+        reads_ = Descriptor(ends[0]);
+        writes_ = Descriptor(ends[1]);
+        ::fcntl(reads_.get(), F_SETFL, O_NONBLOCK);
     }
-    return status;
-}
+
+    int writing_end() const { return writes_.get(); }
+    int reading_end() const { return reads_.get(); }
+
+    /// False once the program has printed too much.
+    bool drain() {
+        std::array<char, 16384> buffer{};
+        while (text_.size() <= bytes_max_) {
+            const ssize_t got = ::read(reads_.get(), buffer.data(), buffer.size());
+            if (got <= 0) break;
+            text_.append(buffer.data(), static_cast<std::size_t>(got));
+        }
+        for (std::size_t end = 0; reader_ && (end = text_.find('\n', passed_)) != text_.npos;
+             passed_ = end + 1)
+            reader_(std::string_view(text_).substr(passed_, end - passed_));
+        return text_.size() <= bytes_max_;
+    }
+
+    std::string finish() {
+        if (reader_ && passed_ < text_.size()) reader_(std::string_view(text_).substr(passed_));
+        return std::move(text_);
+    }
+
+ private:
+    LineReader reader_;
+    std::size_t bytes_max_;
+    Descriptor reads_;
+    Descriptor writes_;
+    std::string text_;
+    std::size_t passed_ = 0;
+};
 
 }  // namespace
 
-tl::expected<pid_t, std::error_code> start_program(std::vector<const char*> words, Streams streams,
-                                                   Session session) {
-    posix_spawn_file_actions_t actions;
-    ::posix_spawn_file_actions_init(&actions);
-    if (streams.input >= 0)
-        ::posix_spawn_file_actions_adddup2(&actions, streams.input, STDIN_FILENO);
-    if (streams.output >= 0)
-        ::posix_spawn_file_actions_adddup2(&actions, streams.output, STDOUT_FILENO);
-    if (streams.errors >= 0)
-        ::posix_spawn_file_actions_adddup2(&actions, streams.errors, STDERR_FILENO);
-    posix_spawnattr_t attributes;
-    ::posix_spawnattr_init(&attributes);
-    if (session == Session::own) ::posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETSID);
-    words.push_back(nullptr);
-    pid_t child = 0;
-    const int error = ::posix_spawnp(&child, words[0], &actions, &attributes,
-                                     const_cast<char**>(words.data()), environ);
-    ::posix_spawnattr_destroy(&attributes);
-    ::posix_spawn_file_actions_destroy(&actions);
-    // EAGAIN is the limit of processes.
-    if (is_shortage(error) || error == EAGAIN) Shortages::add(error);
-    if (error != 0) return tl::unexpected(std::error_code(error, std::generic_category()));
-    return child;
-}
-
-pid_t begin_program(std::vector<const char*> words, int output, Errors errors, int input) {
-    const Descriptor null(::open("/dev/null", O_RDWR | O_CLOEXEC));
-    if (!null.is_open()) {
-        note_shortage(errno);
-        return 0;
+bool ends_within(pid_t child, Duration timeout, const std::function<bool()>& may_go_on,
+                 const std::vector<int>& watched) {
+    const auto deadline = std::chrono::steady_clock::now() + timeout;
+    // It becomes readable when the child ends, and so cuts the last wait short.
+    const Descriptor process(static_cast<int>(::syscall(SYS_pidfd_open, child, 0)));
+    std::vector<pollfd> awaited{{process.get(), POLLIN, 0}};
+    for (const int descriptor : watched) awaited.push_back({descriptor, POLLIN, 0});
+    siginfo_t ended{};
+    while (::waitid(P_PID, static_cast<id_t>(child), &ended, WEXITED | WNOHANG | WNOWAIT) == 0 &&
+           ended.si_pid == 0) {
+        if (std::chrono::steady_clock::now() >= deadline || (may_go_on && !may_go_on()))
+            return false;
+        ::poll(awaited.data(), awaited.size(), 20);
     }
-    const Streams streams{.input = input >= 0 ? input : null.get(),
-                          .output = output,
-                          .errors = errors == Errors::kept ? output : null.get()};
-    return start_program(std::move(words), streams).value_or(0);
+    return true;
 }
 
-ProgramOutput output_of(std::vector<const char*> words, Duration patience, Errors errors,
+Result<ProgramEnd> run_to_end(const ProgramCall& call) {
+    const Descriptor input(::memfd_create("input", MFD_CLOEXEC));
+    Capture output(call.on_output, call.bytes_max);
+    Capture errors(call.on_errors, call.bytes_max);
+    if (!input.is_open() || output.writing_end() < 0 || errors.writing_end() < 0 ||
+        ::pwrite(input.get(), call.input.data(), call.input.size(), 0) != std::ssize(call.input)) {
+        note_shortage(errno);
+        return failed(errno);
+    }
+    const Result<pid_t> child =
+        call.errors == Errors::apart
+            ? start_program(call.words, {input.get(), output.writing_end(), errors.writing_end()})
+            : start_writing_to(call.words, output.writing_end(), call.errors, input.get());
+    if (!child) return tl::unexpected(child.error());
+    const auto drain = [&] { return output.drain() && errors.drain(); };
+    const bool has_ended =
+        ends_within(*child, call.timeout, drain, {output.reading_end(), errors.reading_end()});
+    if (!has_ended) ::kill(*child, SIGKILL);
+    const int status = reap(*child);
+    if (!drain()) return failed(EFBIG);
+    if (!has_ended) return failed(ETIMEDOUT);
+    return ProgramEnd{status, output.finish(), errors.finish()};
+}
+
+ProgramOutput output_of(std::vector<const char*> words, Duration timeout, Errors errors,
                         const std::string& input) {
-    const Descriptor given(input.empty() ? -1 : ::memfd_create("input", MFD_CLOEXEC));
-    if (!input.empty() && !given.is_open()) note_shortage(errno);
-    if (!input.empty() && ::pwrite(given.get(), input.data(), input.size(), 0) != std::ssize(input))
-        return {.has_failed = true};
-    std::array<int, 2> ends{};
-    if (::pipe2(ends.data(), O_CLOEXEC) != 0) {
-        note_shortage(errno);
-        return {.has_failed = true};
-    }
-    const Descriptor reads(ends[0]);
-    Descriptor writes(ends[1]);
-    const pid_t child = begin_program(std::move(words), writes.get(), errors, given.get());
-    writes.close();
-    if (child == 0) return {.has_failed = true};
-    ProgramOutput answer;
-    const auto deadline = steady_clock::now() + patience;
-    std::array<char, 4096> buffer{};
-    while (answer.text.size() <= answer_bytes_max) {
-        const auto left =
-            std::chrono::ceil<std::chrono::milliseconds>(deadline - steady_clock::now());
-        pollfd ready{.fd = reads.get(), .events = POLLIN, .revents = 0};
-        answer.is_late =
-            left.count() <= 0 || ::poll(&ready, 1, static_cast<int>(left.count())) == 0;
-        if (answer.is_late) break;
-        const ssize_t got = ::read(reads.get(), buffer.data(), buffer.size());
-        if (got <= 0) break;
-        answer.text.append(buffer.data(), static_cast<std::size_t>(got));
-    }
-    const bool is_whole = !answer.is_late && answer.text.size() <= answer_bytes_max;
-    const int status = wait_status_of(child, is_whole ? deadline : steady_clock::now());
-    answer.has_failed = status != 0 || !is_whole;
-    answer.was_killed = WIFSIGNALED(status);
-    if (!is_whole) answer.text.clear();
-    return answer;
+    Result<ProgramEnd> end = run_to_end({std::move(words), input, timeout, errors});
+    if (end) return {std::move(end->output), false, end->status != 0, WIFSIGNALED(end->status)};
+    const bool is_late = end.error() == std::errc::timed_out;
+    return {"", is_late, true, is_late || end.error() == std::errc::file_too_large};
+}
+
+std::vector<const char*> c_strings(const std::vector<std::string>& words) {
+    std::vector<const char*> pointers;
+    pointers.reserve(words.size());
+    for (const std::string& word : words) pointers.push_back(word.c_str());
+    return pointers;
 }
 
 bool succeeds(const std::vector<std::string>& words) {
-    std::vector<const char*> argv;
-    for (const std::string& word : words) argv.push_back(word.c_str());
-    int status = -1;
-    if (const auto child = start_program(std::move(argv), {})) ::waitpid(*child, &status, 0);
-    return status == 0;
+    return start_program(c_strings(words), {}).map(reap) == 0;
+}
+
+Result<pid_t> start_writing_to(std::vector<const char*> words, int output, Errors errors,
+                               int input) {
+    const Descriptor null(::open("/dev/null", O_RDWR | O_CLOEXEC));
+    if (!null.is_open()) {
+        note_shortage(errno);
+        return failed(errno);
+    }
+    return start_program(std::move(words),
+                         {.input = input >= 0 ? input : null.get(),
+                          .output = output,
+                          .errors = errors == Errors::kept ? output : null.get()});
 }
 
 }  // namespace inquest::service

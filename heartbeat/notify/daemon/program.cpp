@@ -10,12 +10,10 @@
 
 #include <algorithm>
 #include <cerrno>
-#include <chrono>
 #include <csignal>
 #include <sys/mman.h>
 #include <sys/wait.h>
 #include <system_error>
-#include <thread>
 #include <unistd.h>
 
 namespace inquest::notify {
@@ -33,20 +31,15 @@ std::string last_output(const Descriptor& file) {
 
 /// Its wait status; nothing if it was killed at the timeout.
 std::optional<int> await_exit(pid_t child, const Descriptor& output, Duration timeout) {
-    const auto deadline = std::chrono::steady_clock::now() + timeout;
-    int status = -1;
-    while (::waitpid(child, &status, WNOHANG) == 0) {
-        if (std::chrono::steady_clock::now() >= deadline) {
-            ::kill(-child, SIGKILL);
-            ::waitpid(child, &status, 0);
-            return std::nullopt;
-        }
+    const bool has_ended = service::ends_within(child, timeout, [&] {
         // Only the end of the output is shown, so a flood need not fill the memory.
         if (::lseek(output.get(), 0, SEEK_END) > 1 << 20 && ::ftruncate(output.get(), 0) == 0)
             ::lseek(output.get(), 0, SEEK_SET);
-        std::this_thread::sleep_for(std::chrono::milliseconds(10));
-    }
-    return status;
+        return true;
+    });
+    if (!has_ended) ::kill(-child, SIGKILL);
+    const int status = service::reap(child);
+    return has_ended ? std::optional(status) : std::nullopt;
 }
 
 }  // namespace
