@@ -20,7 +20,7 @@ struct Privilege {
 inline constexpr std::array<Privilege, 2> page_privileges{
     {{"/", "Sys.Audit", false}, {"/vms", "VM.Audit", true}}};
 
-/// `response` is the whole HTTP response to a request for the ticket's permissions on that path.
-Access access_in(std::string_view response, const Privilege& needed);
+/// Judges the HTTP response to a request for the ticket's permissions.
+Access access_in(unsigned status, std::string_view body, const Privilege& needed);
 
 }  // namespace inquest::web

@@ -3,38 +3,31 @@
 #include "dashboards/webd/login_headers.hpp"
 #include "dashboards/webd/visitor.hpp"
 
-#include <boost/asio/read.hpp>
 #include <boost/asio/steady_timer.hpp>
-#include <boost/asio/write.hpp>
+#include <boost/beast/core/flat_buffer.hpp>
+#include <boost/beast/http.hpp>
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
 #include <chrono>
 #include <memory>
+#include <optional>
 #include <utility>
 
 namespace inquest::web {
 namespace {
+
+namespace http = boost::beast::http;
 
 constexpr std::uint16_t pvedaemon_port = 85;
 constexpr std::chrono::seconds check_time_max{8};
 /// An administrator's permissions take 1 KiB for each guest in a pool.
 constexpr std::size_t response_bytes_max = 16 * 1024 * 1024;
 
-/// With HTTP/1.0 the response has no chunks, and ends with the connection.
-std::string access_request(std::string_view ticket, std::string_view list) {
-    return fmt::format(
-        "GET /api2/json/access/{} HTTP/1.0\r\n"
-        "Host: localhost\r\nConnection: close\r\nCookie: PVEAuthCookie={}\r\n\r\n",
-        list, ticket);
-}
-
 /// Null unless the request has succeeded.
-nlohmann::json data_in(const std::string& response) {
-    const std::size_t body = response.find("\r\n\r\n");
-    if (body == std::string::npos) return nullptr;
-    auto reply = nlohmann::json::parse(response.substr(body), nullptr, false);
+nlohmann::json data_in(const std::string& body) {
+    auto reply = nlohmann::json::parse(body, nullptr, false);
     return reply.contains("data") ? std::move(reply.at("data")) : nlohmann::json();
 }
 
@@ -70,7 +63,11 @@ Access access_to_each_guest(const nlohmann::json& permissions, const nlohmann::j
 class TicketCheck : public std::enable_shared_from_this<TicketCheck> {
  public:
     TicketCheck(boost::asio::io_context& io, std::string_view ticket, ProxmoxLogin::Decided decided)
-        : socket_(io), timer_(io), ticket_(ticket), decided_(std::move(decided)) {}
+        : socket_(io), timer_(io), decided_(std::move(decided)) {
+        request_.set(http::field::host, "localhost");
+        request_.set(http::field::connection, "close");
+        request_.set(http::field::cookie, fmt::format("PVEAuthCookie={}", ticket));
+    }
 
     void start() {
         timer_.expires_after(check_time_max);
@@ -82,8 +79,7 @@ class TicketCheck : public std::enable_shared_from_this<TicketCheck> {
     using Code = boost::system::error_code;
 
     void connect() {
-        request_ = access_request(ticket_, permissions_.is_null() ? "permissions" : "acl");
-        response_.clear();
+        response_.emplace().body_limit(response_bytes_max);
         socket_.async_connect(api_, [self = shared_from_this()](Code error) {
             if (error || !is_served_by_root(self->api_)) return self->end(Access::unchecked);
             self->send();
@@ -91,29 +87,26 @@ class TicketCheck : public std::enable_shared_from_this<TicketCheck> {
     }
 
     void send() {
-        boost::asio::async_write(socket_, boost::asio::buffer(request_),
-                                 [self = shared_from_this()](Code error, std::size_t) {
-                                     if (error) return self->end(Access::unchecked);
-                                     self->receive();
-                                 });
+        http::async_write(socket_, request_, [self = shared_from_this()](Code error, std::size_t) {
+            if (error) return self->end(Access::unchecked);
+            http::async_read(self->socket_, self->buffer_, *self->response_,
+                             [self](Code failure, std::size_t) { self->judge(failure); });
+        });
     }
 
-    void receive() {
-        boost::asio::async_read(socket_, boost::asio::dynamic_buffer(response_, response_bytes_max),
-                                [self = shared_from_this()](Code, std::size_t) { self->judge(); });
-    }
-
-    void judge() {
-        if (!decided_) return;
+    void judge(Code error) {
+        if (error || !decided_) return end(Access::unchecked);
+        const auto& response = response_->get();
         if (!permissions_.is_null())
-            return end(access_to_each_guest(permissions_, data_in(response_)));
+            return end(access_to_each_guest(permissions_, data_in(response.body())));
         for (const Privilege& needed : page_privileges) {
-            const Access access = access_in(response_, needed);
+            const Access access = access_in(response.result_int(), response.body(), needed);
             if (access != Access::granted) return end(access);
         }
-        permissions_ = data_in(response_);
+        permissions_ = data_in(response.body());
         Code ignored;
         socket_.close(ignored);
+        request_.target("/api2/json/access/acl");
         connect();
     }
 
@@ -127,10 +120,10 @@ class TicketCheck : public std::enable_shared_from_this<TicketCheck> {
     boost::asio::ip::tcp::endpoint api_{boost::asio::ip::address_v4::loopback(), pvedaemon_port};
     boost::asio::ip::tcp::socket socket_;
     boost::asio::steady_timer timer_;
-    std::string ticket_;
     nlohmann::json permissions_;  ///< null until they have granted `page_privileges`
-    std::string request_;
-    std::string response_;
+    http::request<http::empty_body> request_{http::verb::get, "/api2/json/access/permissions", 10};
+    boost::beast::flat_buffer buffer_;
+    std::optional<http::response_parser<http::string_body>> response_;
     ProxmoxLogin::Decided decided_;  ///< empty: it is over
 };
 

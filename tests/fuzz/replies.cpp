@@ -46,8 +46,8 @@ void check_sentence(Input input) {
 
 void check_login(Input input) {
     for (const web::Privilege& needed : web::page_privileges) {
-        if (web::access_in(input, needed) == web::Access::granted)
-            INQUEST_ASSERT(input.substr(8).starts_with(" 200 "));
+        INQUEST_ASSERT(web::access_in(200, input, needed) != web::Access::no_login);
+        INQUEST_ASSERT(web::access_in(500, input, needed) == web::Access::unchecked);
     }
 }
 
