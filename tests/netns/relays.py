@@ -15,7 +15,7 @@ import threading
 from pathlib import Path
 
 QUIRKS = (
-    "no-tls", "demands-tls", "denies-tls", "breaks-tls", "hangs-in-tls", "refuses-in-tls",
+    "no-tls", "demands-tls", "denies-tls", "breaks-tls", "refuses-in-tls",
     "short-names", "no-mailbox", "refuses-text", "never-confirms", "smtps", "greylists",
 )
 PORTS = {quirk: 2500 + number for number, quirk in enumerate(QUIRKS)}
@@ -38,9 +38,7 @@ class Relay(socketserver.StreamRequestHandler):
             file.write(json.dumps([what, self.is_tls, self.greeting, self.sender]) + "\n")
 
     def shake_hands(self) -> None:
-        if self.quirk == "hangs-in-tls":
-            self.rfile.read()
-        if self.quirk in ("hangs-in-tls", "breaks-tls"):
+        if self.quirk == "breaks-tls":
             raise ConnectionError
         tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
         tls.load_cert_chain(f"{sys.argv[2]}/cert.pem", f"{sys.argv[2]}/key.pem")

@@ -11,9 +11,8 @@
 
 namespace inquest::notify {
 
-/// A login or smtps:// needs TLS with a valid certificate. Otherwise this tries STARTTLS with any
-/// certificate, and then plain text. If the server refuses the mail under the host's full name,
-/// this tries the short one. It connects again only if the server surely has not taken the mail.
+/// Connects once. A login or smtps:// needs TLS with a valid certificate. Otherwise this uses
+/// STARTTLS with any certificate, or plain text if the server does not offer or accept STARTTLS.
 std::optional<Error> send_by_smtp(const Target& target, const std::string& password,
                                   const Message& message, Duration timeout);
 

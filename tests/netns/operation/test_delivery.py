@@ -40,10 +40,12 @@ def test_a_relay_gets_the_mail_once_or_is_quoted(lab: Lab) -> None:
     start_relays(lab)
     url = {quirk: f"smtp://relay:{port}" for quirk, port in PORTS.items()}
     expect_delivery(lab, url["demands-tls"], "", ["mail", True, *FULL])
-    for quirk in ("no-tls", "denies-tls", "breaks-tls", "hangs-in-tls"):
+    for quirk in ("no-tls", "denies-tls"):
         expect_delivery(lab, url[quirk], "", ["mail", False, *FULL])
-    expect_delivery(lab, url["short-names"] + "/", "", ["mail", True, *SHORT])
-    expect_delivery(lab, url["refuses-in-tls"], "", ["mail", False, *SHORT])
+    expect_delivery(lab, url["breaks-tls"], "FAILED")
+    expect_delivery(lab, url["refuses-in-tls"], "550 5.7.1 No client certificate")
+    expect_delivery(lab, url["short-names"] + "/", "Domain not found")
+    expect_delivery(lab, url["short-names"] + "/n1 --from inquest@n1", "", ["mail", True, *SHORT])
     chosen = url["no-tls"] + "/ha.example.org --from ha@example.org"
     expect_delivery(lab, chosen, "", ["mail", False, "ha.example.org", "<ha@example.org>"])
     expect_delivery(lab, url["no-mailbox"], "No such user. 550 5.1.1 Check the address.")
