@@ -5,6 +5,7 @@
 #include <boost/asio/post.hpp>
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <chrono>
 #include <utility>
 
@@ -36,7 +37,7 @@ void DaemonConnection::connect() {
     service::enlarge_send_buffer(fd.get(), wire::guard_packet_bytes_max);
     socket_ = std::make_shared<asio::posix::stream_descriptor>(io_, fd.release());
     callbacks_.log("inquestd=connected");
-    level_ = 0;
+    version_ = wire::guard_version_min;
     inbox_ = {};
     outbox_ = {};
     awaits_room_ = false;
@@ -65,16 +66,15 @@ void DaemonConnection::receive() {
         if (!message)
             return disconnect(
                 "invalid message: check that inquestd and inquest-guardd have the same version");
-        level_ = wire::guard_level_of(*bytes);
+        version_ = std::max(wire::guard_version_of(*bytes).value_or(0), wire::guard_version_min);
         callbacks_.message(*message);
     }
 }
 
 void DaemonConnection::send(const wire::GuardReport& report) {
-    if (!socket_ || (level_ < 1 && std::holds_alternative<wire::DefinitionProposal>(report)))
-        return;
+    if (!socket_) return;
     // A report is dropped if the socket is full; the next GuardStatus repeats it.
-    outbox_.add(wire::encode(report, level_), level_, sender());
+    outbox_.add(wire::encode(report, version_), sender());
     flush_later();
 }
 

@@ -43,7 +43,7 @@ class DaemonConnection {
     std::filesystem::path path_;
     Callbacks callbacks_;
     boost::asio::steady_timer again_;
-    std::uint8_t level_ = 0;                                         ///< at which inquestd writes
+    std::uint8_t version_ = wire::guard_version_min;                 ///< in which inquestd writes
     std::shared_ptr<boost::asio::posix::stream_descriptor> socket_;  ///< null: not connected
     wire::Bytes packet_ = wire::Bytes(wire::guard_packet_bytes_max);
     wire::GuardInbox inbox_;

@@ -2,7 +2,6 @@
 // connections to other hypervisors.
 #include "heartbeat/base/service/clocks.hpp"
 #include "heartbeat/base/service/shortage_watch.hpp"
-#include "heartbeat/wire/bus/released_sentences.hpp"
 #include "vmguard/ceph/asking.hpp"
 #include "vmguard/ceph/rules/image_faults.hpp"
 #include "vmguard/guard.hpp"
@@ -35,7 +34,7 @@ std::optional<SignOfLife> as_sign(const std::optional<std::string>& text) {
 
 std::optional<SignOfLife> storage_veto(const Tasks::Probe& probe, const domain::ImageFinder& find) {
     if (probe.tests_locks && writes::has_locked_image(domain::disks_of(probe.definition)))
-        return SignOfLife{std::string(wire::disk_is_locked), wire::VmReason::disk_locked};
+        return SignOfLife{"its disk is locked", wire::VmReason::disk_locked};
     const auto images = ceph::ask_images(find(probe.definition), ceph::answer_timeout);
     std::optional<SignOfLife> veto = as_sign(ceph::veto_of(images));
     if (veto) veto->is_local = ceph::is_veto_local(images);

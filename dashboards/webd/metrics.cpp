@@ -164,12 +164,10 @@ void peers(Page& page, const api::Status& status) {
             maintenance.add(peer.maintenance, {{"node", peer.name}});
     }
     {
-        // An older daemon does not report its state disk.
-        const auto state_of = [](const auto& state) { return state.empty() ? "ok" : state.text(); };
         Family disk = page.gauge("state_disk", "1 for the state that the node's state disk is in");
-        disk.add(1, {{"node", status.node}, {"state", state_of(status.state_disk)}});
+        disk.add(1, {{"node", status.node}, {"state", status.state_disk.text()}});
         for (const api::Peer& peer : status.peers)
-            disk.add(1, {{"node", peer.name}, {"state", state_of(peer.state_disk)}});
+            disk.add(1, {{"node", peer.name}, {"state", peer.state_disk.text()}});
     }
     {
         Family verdict = page.gauge("peer_verdict", "1 for what this node holds of the peer");

@@ -69,9 +69,6 @@ void Pictures::take(std::size_t part) {
         if (message) {
             (*taking_).*parts[part].text = std::move(*message);
             take(part + 1);
-        } else if (parts[part].verb == wire::Verb::findings &&
-                   message.error().exit == wire::Exit::usage) {
-            take(part + 1);  // A daemon before release 0.5 does not know this request.
         } else {
             show(tl::unexpected(std::move(message.error())));
         }

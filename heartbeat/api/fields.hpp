@@ -42,15 +42,6 @@ class Fields {
         if (is_reading() || member) (*this)(name, member);
     }
 
-    /// For a field whose absence means something else than null.
-    template <typename T>
-    void with_presence(std::string_view name, T& member, bool& is_present) {
-        name_ = name;
-        const bool is_selected = select(name);
-        if (is_selected) visit(member);
-        if (is_reading()) is_present = is_selected;
-    }
-
     /// For a text that also identifies something. If the reader has to clean it, `uncleaned` gets
     /// the original.
     void with_original(std::string_view name, std::string& text, std::string& uncleaned) {

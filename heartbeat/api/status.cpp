@@ -1,7 +1,5 @@
 #include "heartbeat/api/status.hpp"
 
-#include "heartbeat/wire/bus/released_sentences.hpp"
-
 namespace inquest::api {
 
 bool is_heard(const Peer& peer) {
@@ -139,11 +137,6 @@ void describe(Fields& field, FenceProbe& probe) {
     field("outdated", probe.outdated);
     field("slow", probe.slow);
     field("power", probe.power);
-    if (!field.is_reading() || !probe.power.empty()) return;
-    // A daemon before 0.5 sends only the sentence, which may follow a remark on a slow device.
-    const std::size_t remark = probe.why.rfind("; ");
-    probe.power =
-        wire::power_reply_of(probe.why.substr(remark == std::string::npos ? 0 : remark + 2));
 }
 
 void describe(Fields& field, Fenceable& fenceable) {

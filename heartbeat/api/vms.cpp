@@ -1,7 +1,5 @@
 #include "heartbeat/api/vms.hpp"
 
-#include "heartbeat/wire/bus/released_sentences.hpp"
-
 namespace inquest::api {
 
 std::string label(const BriefVm& vm) {
@@ -100,16 +98,9 @@ void describe(Fields& field, Vm& vm) {
     field("awaits_order", vm.awaits_order);
     field("stops_with_cluster", vm.stops_with_cluster);
     field("reason", vm.reason);
-    // A daemon before 0.5 sends only sentences.
-    if (field.is_reading() && vm.reason.empty()) {
-        wire::VmStatus old{.why = vm.why, .storage = vm.storage};
-        wire::read_sentences(old);
-        vm.reason = old.reason;
-        vm.storage_full = old.is_storage_full;
-    }
     field("wanted", vm.wanted);
     field("home", vm.home);
-    field.with_presence("moving_to", vm.moving_to, vm.reports_moves);
+    field("moving_to", vm.moving_to);
     field("co_owner", vm.co_owner);
     field("move_cancelled", vm.move_cancelled);
     field("failed_move", vm.failed_move);
@@ -159,7 +150,6 @@ void describe(Fields& field, Room& room) {
     field("ready", room.ready);
     field("trouble", room.trouble);
     field("trouble_code", room.error);
-    if (field.is_reading() && room.error.empty()) room.error = wire::host_error_of(room.trouble);
     field("obstacle", room.obstacle);
     field("enforces", room.enforces);
     field("memory_mib", room.memory_mib);

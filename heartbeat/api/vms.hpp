@@ -150,7 +150,6 @@ struct Vm : BriefVm {
     Word<wire::VmReason> reason{};
     bool storage_full = false;
     bool awaits_order = false;  ///< its start waits for other VMs, for a limited time
-    bool reports_moves = true;  ///< false: the daemon is too old to send `moving_to`
 };
 
 struct HugePages {

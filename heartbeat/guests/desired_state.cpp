@@ -106,8 +106,7 @@ wire::MoveParameters move_parameters(const ClusterState& state, const GuardedVm&
                                      const placement::Scheduler& scheduler,
                                      const placement::Hosts& hosts) {
     using Destination = wire::DestinationState;
-    wire::MoveParameters parameters{
-        .request = vm.move, .timeout = migration_timeout(vm.settings), .can_report_failure = true};
+    wire::MoveParameters parameters{.request = vm.move, .timeout = migration_timeout(vm.settings)};
     // The order may be old, as after a wait for a backup.
     if (vm.move.cause == MoveCause::network &&
         (state.armed == Armed::no || on_network_loss(state, vm) != OnNetworkLoss::recover ||
@@ -117,7 +116,6 @@ wire::MoveParameters move_parameters(const ClusterState& state, const GuardedVm&
     const auto host = std::ranges::find(hosts, vm.destination, &placement::Host::member);
     const AgreedMember* destination = state.member(vm.destination);
     if (host != hosts.end()) parameters.report_age = std::min(host->age, migration_timeout_max);
-    parameters.can_share = host != hosts.end() && host->resources.reports_preflight;
     const bool may_migrate = vm.move.cause != MoveCause::storage;
     // The guard must not answer a failed migration with a restart that would fail too.
     if (may_migrate && scheduler.lacks_for_start(vm, vm.destination))
@@ -313,21 +311,16 @@ wire::WhenIsolated when_isolated(const ClusterState& state, const GuardedVm& vm)
 wire::DesiredState desired_state_of(const ClusterState& state, const ThisBoot& here,
                                     DefinitionDigests& digests, const placement::Hosts& hosts) {
     const AgreedMember* self = state.member(here.self);
-    wire::DesiredState desired{
-        .member = here.self,
-        .node = self == nullptr ? "" : self->name,
-        .incarnation = here.incarnation,
-        .condemned = self != nullptr && self->condemnation &&
-                     self->condemnation->incarnation == here.incarnation,
-        .syncs_definitions = true,
-        .disks_max = static_cast<std::uint16_t>(limits_at(state.level).disks_of_vm),
-        .unguardings = unguardings(state, here.self),
-        .definition_bytes_max =
-            static_cast<std::uint32_t>(limits_at(state.level).definition_bytes_of_vm),
-        .peers = migration_peers(state, here.self, hosts),
-        .storage_timeout = recovery_policy(state).storage_timeout,
-        .is_armed = state.armed == Armed::yes,
-        .level = state.level};
+    wire::DesiredState desired{.member = here.self,
+                               .node = self == nullptr ? "" : self->name,
+                               .incarnation = here.incarnation,
+                               .condemned = self != nullptr && self->condemnation &&
+                                            self->condemnation->incarnation == here.incarnation,
+                               .unguardings = unguardings(state, here.self),
+                               .peers = migration_peers(state, here.self, hosts),
+                               .storage_timeout = recovery_policy(state).storage_timeout,
+                               .is_armed = state.armed == Armed::yes,
+                               .level = state.level};
     desired.condemn_after = state.timing.condemn_after;
     if (const AgreedMember* node = state.member(here.self))
         desired.is_in_maintenance = node->maintenance == Maintenance::on;

@@ -33,7 +33,7 @@ void check_guest(Input input) {
     const domain::Summary stored = domain::parse_summary(to_text(summary));
     INQUEST_ASSERT(stored.id == "100" && stored.memory_mib == summary.memory_mib);
     INQUEST_ASSERT(stored.disks.size() <= summary.disks.size());
-    INQUEST_ASSERT(protecting_arguments(settings, proxmox::MayChain::yes).size() % 2 == 0);
+    INQUEST_ASSERT(proxmox::protecting_arguments(settings).size() % 2 == 0);
     INQUEST_ASSERT(proxmox::restoring_arguments(settings, true).size() % 2 == 0);
     const VmStartup startup = proxmox::startup_in(settings);
     INQUEST_ASSERT(std::max(startup.up_seconds, startup.down_seconds) <= startup_seconds_max);

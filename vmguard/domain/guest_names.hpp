@@ -1,6 +1,5 @@
 // The names of Proxmox VE's guests, which the guard leaves in a file for inquestd: "101 web" on
-// each line. inquestd does not read /etc/pve, which may hang. The agreed definition has no name,
-// since a guard of 0.4 would take it for an edit.
+// each line. inquestd does not read /etc/pve, which may hang. The agreed definition has no name.
 #pragma once
 
 #include <map>

@@ -37,14 +37,6 @@ bool takes_a_guarded_disk(const char* name, const std::string& xml, const std::s
     return found.has_value();
 }
 
-/// A guard of release 0.3, which runs for a moment after an upgrade, ignores a question with an
-/// epoch.
-std::string asked_of_any_release(const std::string& question, const std::string& xml) {
-    const std::string answer = asked(question);
-    if (!answer.empty() || inquest::vmguard::migration_epoch_in(xml).empty()) return answer;
-    return asked(question.substr(0, question.find_last_not_of(" 0123456789") + 1));
-}
-
 int before_libvirt_start(const char* name, const char* operation, const std::string& xml) {
     using namespace inquest::vmguard;
     // This comes first, since inquestd may replace the lists and end the hold at any time.
@@ -56,8 +48,7 @@ int before_libvirt_start(const char* name, const char* operation, const std::str
     const bool listed = is_listed(xml, lists.vms.value_or(""));
     // With a damaged list any domain may be guarded, until the guard has heard from inquestd.
     const bool is_damaged = !found || !is_intact(lists);
-    const std::string answer =
-        asked_of_any_release(hook_question(operation, xml, listed || is_damaged), xml);
+    const std::string answer = asked(hook_question(operation, xml, listed || is_damaged));
     if (answer == "yes") return 0;
     const bool is_refused = answer.starts_with("no ");
     const std::string why = is_refused

@@ -2,7 +2,6 @@
 
 #include "heartbeat/base/service/clocks.hpp"
 #include "heartbeat/base/service/shortage_watch.hpp"
-#include "heartbeat/wire/bus/released_sentences.hpp"
 #include "heartbeat/wire/bytes/binary_text.hpp"
 #include "vmguard/domain/xml_document.hpp"
 #include "vmguard/libvirt/move.hpp"
@@ -84,7 +83,7 @@ DiskErrors failed_disks(virDomainPtr domain) {
         const std::unique_ptr<char, FreeText> name(error.disk);
         names += (names.empty() ? "" : ", ") + std::string(name.get());
         if (error.error != VIR_DOMAIN_DISK_ERROR_NO_SPACE) continue;
-        names += wire::no_space_left;
+        names += " (no space left)";
         is_full = true;
     }
     return {names.empty() ? unnamed_disk : names, is_full};

@@ -241,8 +241,7 @@ ActionResult libvirt_move(const Connection& connection, const ActionRequest& req
             return migrations.has_met_stall(request.uuid) ? stalled_move(request) : result;
         }
     }
-    // A failure is tolerable: from cluster level 3 on, the release in the ledger also confirms the
-    // copy.
+    // A failure is tolerable: the release in the ledger also confirms the copy.
     complete_handover(destination->connection, route, request);
     return {request.action, request.uuid};
 }

@@ -8,7 +8,7 @@
 
 namespace inquest::vmguard::migration {
 
-/// In the socket folder: the `--move` of the guard. A guard from before 0.4 writes none.
+/// In the socket folder: the `--move` of the guard.
 inline constexpr const char* move_option_file = "guard.move";
 
 /// `move_option` counts first unless it is the default, then node.toml, then the managed TLS.

@@ -4,7 +4,6 @@
 #include "heartbeat/base/service/clocks.hpp"
 #include "heartbeat/wire/bytes/binary_text.hpp"
 #include "vmguard/domain/summary.hpp"
-#include "vmguard/rules/cluster_level.hpp"
 
 #include <algorithm>
 
@@ -60,11 +59,6 @@ bool Context::may_unmark() const {
     const auto all = desired();
     return has_lease() ||
            (all && all->may_unmark && read_clocks().now - all->lease.read.now < current_for);
-}
-
-bool Context::is_cluster_upgraded() const {
-    const auto all = desired();
-    return all && vmguard::is_cluster_upgraded(*all);
 }
 
 bool Context::has_goal(const std::string& id, wire::VmGoal goal) const {

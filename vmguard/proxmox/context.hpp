@@ -59,7 +59,6 @@ class Context {
     bool has_lease() const;
     /// True if a VM that the desired state lacks is no longer guarded.
     bool may_unmark() const;
-    bool is_cluster_upgraded() const;
     /// True if that is this node's goal for the VM, and the node holds a lease.
     bool has_goal(const std::string& id, wire::VmGoal goal) const;
     /// stranded_vms(), by the last reading.

@@ -347,9 +347,6 @@ vmguard::Candidate candidate(Context& context, const std::string& id) {
         if (file.use == domain::HostPath::Use::unknown)
             vm.notes.push_back(domain::unknown_path_warning(file));
     }
-    if (guest.is_container && !context.is_cluster_upgraded())
-        vm.problems.push_back(
-            {"a container needs release 0.4 on all nodes", "finish the upgrade first"});
     if (const auto why = guest.is_container ? container_obstacle(*cluster) : std::nullopt)
         vm.problems.push_back(*why);
     if (guest.settings.contains("lock"))

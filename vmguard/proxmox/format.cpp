@@ -19,7 +19,7 @@ class SummaryFormat final : public vmguard::DriverTraits {
     std::vector<domain::Disk> disks_of(Text text) const override {
         return parse_summary(text).disks;
     }
-    /// The summary has none: a guard of release 0.4 would take them for detached drives.
+    /// The summary lists only drives.
     std::vector<domain::Disk> extra_disks_of(Text) const override { return {}; }
     bool may_lack_locks(Text) const override { return true; }
     vmguard::Size size_of(Text text) const override {

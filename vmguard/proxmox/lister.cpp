@@ -171,7 +171,6 @@ vmguard::Listing VmLister::take(const Context& context, Instant asked) {
     for (const std::string& id : guarded) {
         if (!is_surveyed && announced_stops.has(id)) known_.try_emplace(id);
     }
-    const auto may_chain = MayChain(context.is_cluster_upgraded());
     const ContainerLister::Result lxc = containers_.take(context, view, guarded);
     if (lxc.error) return {.asked = asked, .error = lxc.error};
     std::map<std::string, vmguard::ListedVm> all = lxc.containers;
@@ -181,9 +180,9 @@ vmguard::Listing VmLister::take(const Context& context, Instant asked) {
     }
     for (auto& [id, vm] : all) {
         const Guest& guest = view.cluster.guest(id);
-        vm.marked = guarded.contains(id) &&
-                    (guest.node != view.cluster.self ||
-                     protecting_arguments(settings_to_protect(guest), may_chain).empty());
+        vm.marked =
+            guarded.contains(id) && (guest.node != view.cluster.self ||
+                                     protecting_arguments(settings_to_protect(guest)).empty());
         if (vm.run_state != RunState::off || !vm.defined.empty() ||
             (!is_surveyed && !vm.ended_by.empty()))
             listing.vms.push_back(std::move(vm));

@@ -29,8 +29,6 @@ using Cause = FailedMove::Cause;
 /// Nothing: the step has succeeded.
 using Failure = std::optional<MoveFailure>;
 
-/// qm gives up on its lock after 10 s.
-constexpr Duration standstill_max = 8s;
 /// ssh would wait two minutes for an address that drops its packets.
 constexpr Duration connecting_takes_max = 30s;
 /// qm prints this once ssh has worked, and before it changes anything.
@@ -61,13 +59,9 @@ class Move {
             return failure;
         // qm would wake the copy of a suspended guest before the hand-over.
         if (status() == "suspended") qmp(id_, "system_wakeup");
-        const auto shared_by = is_shared() ? std::optional(task_record()) : std::nullopt;
-        if (const auto error = begin_departure(here_, {desired_.epoch, target_, shared_by}))
+        if (const auto error = begin_departure(here_, {desired_.epoch, target_, task_record()}))
             return MoveFailure{error->cause, error->message};
-        is_paused_ = here_.has(Flag::paused_departure);
-        Failure failure = users_task_   ? follow_users_task()
-                          : is_shared() ? migrate_shared()
-                                        : migrate_paused();
+        Failure failure = users_task_ ? follow_users_task() : migrate_shared();
         // The user may have started the next task already.
         if (failure && (!users_task_ || users_task_->runs())) stop_task(context_, id_);
         if (failure && end_migration(context_, id_)) failure.reset();
@@ -79,8 +73,6 @@ class Move {
 
  private:
     std::string status() const { return here_.status(); }
-
-    bool is_shared() const { return users_task_ || desired_.move.can_share; }
 
     TaskRecord task_record() const {
         const auto title = users_task_ ? parse_task_title(users_task_->title) : std::nullopt;
@@ -211,8 +203,7 @@ class Move {
     bool has_left(const TaskWait& goes_on) const {
         if (!has_file_left(here_)) return false;
         const Instant end = boot_now() + switchover_takes_max;
-        while (is_shared() && qemu_ && !qemu_->ends_within({}) && boot_now() < end && goes_on(50ms))
-            continue;
+        while (qemu_ && !qemu_->ends_within({}) && boot_now() < end && goes_on(50ms)) continue;
         return complete_departure(here_);
     }
 
@@ -225,47 +216,9 @@ class Move {
         return aborted();
     }
 
-    Failure pause() const {
-        if (qmp(id_, "stop") && status() == "paused") return std::nullopt;
-        return MoveFailure{.why = "QEMU does not pause"};
-    }
-
-    /// Without the guard qm would get the lock, find the guest running, and resume its copy. So qm
-    /// ends with the guard. systemd binds nothing to a unit that stops: then the guest pauses
-    /// first.
-    Failure migrate_paused() {
-        std::vector<std::string> words = calls_.front().words;
-        if (!context_.is_shutting_down)
-            words.insert(words.begin(), "--property=BindsTo=inquest-guardd.service");
-        else if (Failure failure = pause())
-            return failure;
-        Task task(words);
-        Failure failure = await(task, "trying to acquire lock", 30s);
-        if (!failure) failure = pause();
-        // qm must not get the lock while the guest runs.
-        if (failure) kill_migration(id_);
-        lock_.close();
-        if (!failure) failure = await(task, migration_begins, standstill_max);
-        if (failure) return failure;
-        if (!is_requested()) return aborted();
-        if (!is_paused_ && !qmp(id_, "cont", 1s))
-            return MoveFailure{.why = "the guest does not resume"};
-        return follow(task, calls_.front().path);
-    }
-
     MoveFailure failure_of(Task& task) const {
         task.finish();
         return is_wanted() ? migration_failure(task.output(), target_) : aborted();
-    }
-
-    Failure await(Task& task, const std::string& words, Duration patience) const {
-        for (const Instant end = boot_now() + patience; !task.has_printed(words);) {
-            if (!task.goes_on(50ms)) return failure_of(task);
-            if (!is_wanted()) return aborted();
-            if (boot_now() >= end)
-                return MoveFailure{.why = "qm migrate has not said \"" + words + "\" in time"};
-        }
-        return std::nullopt;
     }
 
     Failure follow(Task& task, const std::string& path) {
@@ -275,9 +228,6 @@ class Move {
         for (Instant last_output = boot_now(), path_worked = last_output; is_wanted();) {
             const std::size_t before = task.output().size();
             const bool goes_on = task.goes_on(50ms);
-            // If the upgrade of the cluster ends now, the target's hook waits for an offer.
-            if (!is_shared() && context_.desired_of(id_).value_or(desired_).move.can_share)
-                shared_departures.set(id_, to_text(task_record()));
             if (has_left(wait)) return std::nullopt;
             if (!goes_on) return failure_of(task);
             if (!qemu_ || qemu_->ends_within({}))
@@ -307,7 +257,6 @@ class Move {
     std::vector<MigrateCall> calls_;
     Descriptor lock_;
     std::optional<MigrationTask> users_task_;
-    bool is_paused_ = false;
     bool has_stalled_ = false;
 };
 
@@ -316,13 +265,8 @@ class Move {
 vmguard::ActionResult move_live(Context& context, const vmguard::ActionRequest& request,
                                 MoveControl& control) {
     const auto desired = context.desired_of(id_of(request.uuid));
-    Failure failure = desired ? Move(context, *desired, control).run()
-                              : MoveFailure{Cause::cancelled, "it is no longer guarded"};
-    // qm has now ended the copy that an earlier migration left at the target. A co-owner has none.
-    if (desired && !desired->move.can_share && failure &&
-        failure->why.find("already running") != std::string::npos &&
-        !interruptions.has(desired->name))
-        failure = Move(context, *desired, control).run();
+    const Failure failure = desired ? Move(context, *desired, control).run()
+                                    : MoveFailure{Cause::cancelled, "it is no longer guarded"};
     control.has_ended = true;
     if (!failure) return {request.action, request.uuid};
     if (failure->why == qemu::stall_text)

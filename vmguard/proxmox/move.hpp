@@ -1,8 +1,5 @@
 // The source's side of a live migration. qm resumes the guest on the target, which is the VM's
 // co-owner by then. The guard runs `qm migrate`, or follows the task that a user has started.
-//
-// A cluster with release 0.3 has no co-owners. There the guard pauses the guest while qm looks at
-// it, so that qm leaves the copy paused until its node owns it.
 #pragma once
 
 #include "vmguard/proxmox/context.hpp"

@@ -51,8 +51,6 @@ void follow_node_maintenance(const Context& context) {
     const std::string node = context.with_survey(
         [](const Survey& cluster) { return cluster.is_quorate ? cluster.self : ""; });
     if (node.empty() || !context.has_lease() || context.is_shutting_down) return;
-    // An older cluster refuses --live.
-    if (!context.is_cluster_upgraded()) return;
     const std::string mark = mark_file(node + ".maintenance");
     const auto status = shared_text("/etc/pve/ha/manager_status", "{}");
     const auto is_requested = is_maintenance_requested(status.value_or(""), node);

@@ -1,7 +1,5 @@
 #include "vmguard/proxmox/qmp_message.hpp"
 
-#include "heartbeat/wire/bus/released_sentences.hpp"
-
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
@@ -42,7 +40,7 @@ void add_disk_error(const nlohmann::json& disk, vmguard::DiskErrors& errors) {
     if (status != "failed" && status != "nospace") return;
     errors.names += (errors.names.empty() ? "" : ", ") + qmp_disk_name(disk);
     if (status == "failed") return;
-    errors.names += wire::no_space_left;
+    errors.names += " (no space left)";
     errors.is_full = true;
 }
 

@@ -63,8 +63,6 @@ TaskOutcome guard_tagged(Context& context, const Survey& cluster, const std::str
         return {
             Error{"Inquest cannot chain its hook script; use only letters, digits, `.`, `_` "
                   "and `-` in that name"}};
-    if (!context.is_cluster_upgraded())
-        return {Error{"guarding by tag needs release 0.4 on all nodes"}};
     if (auto error = install_chain(*hook)) return {error};
     if (auto error = set_keys(cluster, id, {"--hookscript", *hook})) return {error};
     if (auto error = save_tag_request(id)) return {error};

@@ -124,9 +124,7 @@ std::optional<Error> secure(Context& context, const std::string& id) {
     if (is_destroyed(context, *cluster, id)) return Error{"a new VM has taken its ID"};
     if (unguard_if_untagged(context, *cluster, id)) return std::nullopt;
     if (auto error = save_original(id, guest.settings)) return error;
-    auto error = set_keys(
-        *cluster, id,
-        protecting_arguments(settings_to_protect(guest), MayChain(context.is_cluster_upgraded())));
+    auto error = set_keys(*cluster, id, protecting_arguments(settings_to_protect(guest)));
     if (!error && guest.starts_itself() && has_our_tag(guest.settings))
         explain_onboot(context, guest, id);
     return error;

@@ -2,7 +2,6 @@
 // only if the request allows that, and the destination has just reported that it is ready. After
 // any other failure the VM keeps running here.
 #include "heartbeat/core/settings/duration_text.hpp"
-#include "heartbeat/wire/bus/released_sentences.hpp"
 #include "vmguard/rules/decision_parts.hpp"
 
 #include <fmt/format.h>
@@ -30,8 +29,6 @@ constexpr Duration destination_lost_after = std::chrono::seconds(8);
 constexpr Duration switchover_time_max = std::chrono::seconds(3);
 /// A guest with nothing to flush can migrate from a lost storage. It gets this long for that.
 constexpr Duration diskless_migration_max = std::chrono::seconds(10);
-/// Below cluster level 3 the ledger cannot record a failed move, so the guard retries it.
-constexpr Duration move_retry_interval = std::chrono::seconds(30);
 
 MoveError cancellation() { return {Cause::cancelled, "its move was cancelled"}; }
 
@@ -71,8 +68,8 @@ void show_switchover(Decision& decision, const LocalVm& vm, const phase::Migrati
         return;
     if (vm.listed_at >= after(std::max(vm.seen_running, migrating.began), switchover_time_max)) {
         decision.state = State::paused;
-        decision.progress = decision.why + ": " + wire::paused_for_switchover +
-                            "; if that lasts, check both hypervisors";
+        decision.progress =
+            decision.why + ": paused for the hand-over; if that lasts, check both hypervisors";
         decision.reason = wire::VmReason::switchover;
     } else if (!decision.progress.empty()) {
         decision.progress += "; the guest is paused for the last pages";
@@ -125,7 +122,7 @@ bool has_evacuation_time(const LocalVm& vm, const HostContext& host) {
 bool has_next_destination(const LocalVm& vm, const HostContext& host) {
     const wire::DesiredVm& desired = *vm.desired;
     if (desired.move.destination == Destination::unfit && has_evacuation_time(vm, host))
-        return desired.move.can_report_failure;
+        return true;
     const auto is_new = [&](const std::string& node) {
         return std::ranges::count(vm.tried_nodes, node) == 0;
     };
@@ -133,7 +130,7 @@ bool has_next_destination(const LocalVm& vm, const HostContext& host) {
         return desired.move.destination == Destination::unfit ||
                (peer.node != desired.to_node && is_new(peer.node));
     };
-    return host.shutdown_began && is_new(desired.to_node) && desired.move.can_report_failure &&
+    return host.shutdown_began && is_new(desired.to_node) &&
            std::ranges::any_of(host.ready_peers, is_worth_a_try);
 }
 
@@ -141,7 +138,6 @@ bool has_next_destination(const LocalVm& vm, const HostContext& host) {
 /// shuts down lets inquestd choose that destination once more.
 bool is_owed_second_try(const LocalVm& vm, const HostContext& host, const MoveError& error) {
     return error.cause == Cause::cancelled && !vm.disk_fault && !host.ready_peers.empty() &&
-           vm.desired->move.can_report_failure &&
            std::ranges::count(vm.tried_nodes, vm.desired->to_node) == 0;
 }
 
@@ -222,12 +218,9 @@ Decision migrate(const LocalVm& vm, const HostContext& host) {
     }
     if (host.migrations >= migrations_max && !vm.desired->move.request.is_external)
         return no_action(vm, "its move waits for other migrations");
-    Decision decision = no_action(vm, wire::migrating_to + vm.desired->to_node);
+    Decision decision = no_action(vm, "migrating to " + vm.desired->to_node);
     decision.reason = wire::VmReason::migrating;
-    // Below cluster level 3 the node may be downgraded to version 0.3, whose guard cannot read a
-    // destination in the record.
-    const std::string destination = vm.desired->move.can_report_failure ? vm.desired->to_node : "";
-    const VmRecord leaving{vm.desired->ownership_index, RecordedState::leaving, destination,
+    const VmRecord leaving{vm.desired->ownership_index, RecordedState::leaving, vm.desired->to_node,
                            vm.actual->run_state == RunState::paused};
     if (vm.record != leaving) {
         decision.record = leaving;
@@ -281,16 +274,11 @@ Decision begin_move(const LocalVm& vm, const HostContext& host, const VmContext&
 Decision after_failure(const LocalVm& vm, const phase::MoveFailed& failed,
                        const HostContext& host) {
     const wire::MoveParameters& parameters = vm.desired->move;
-    const bool awaits_next = parameters.can_report_failure && !host.ready_peers.empty() &&
-                             host.now < after(failed.when, evacuation_timeout_max);
+    const bool awaits_next =
+        !host.ready_peers.empty() && host.now < after(failed.when, evacuation_timeout_max);
     if (failed.is_final && host.shutdown_began && !awaits_next)
         return stop(vm, host, failed.error.why);
-    if (failed.is_final) {
-        Decision decision = report(vm, host, failed.error);
-        if (!parameters.can_report_failure && host.now >= after(failed.when, move_retry_interval))
-            decision.event = event::TimedOut{};
-        return decision;
-    }
+    if (failed.is_final) return report(vm, host, failed.error);
     if (parameters.request.is_live_only || failed.error.cause == Cause::cancelled ||
         parameters.must_abort)
         return give_up(vm, host, failed.error);
@@ -358,8 +346,7 @@ Decision watch_migration(const LocalVm& vm, const HostContext& host) {
     const phase::Migrating& migrating = *vm.in<phase::Migrating>();
     if (!vm.was_listed()) return not_listed_yet(vm, host);
     const std::string& destination = vm.desired->to_node;
-    const std::string lead =
-        wire::migrating_to + (destination.empty() ? "another node" : destination);
+    const std::string lead = "migrating to " + (destination.empty() ? "another node" : destination);
     Decision decision = no_action(vm, lead);
     decision.reason = wire::VmReason::migrating;
     if (vm.actual && vm.actual->migration)

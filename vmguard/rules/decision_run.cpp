@@ -1,5 +1,4 @@
 // The rule for a VM that is to run on this node.
-#include "heartbeat/wire/bus/released_sentences.hpp"
 #include "vmguard/domain/restart_reason.hpp"
 #include "vmguard/rules/decision_parts.hpp"
 #include "vmguard/rules/lock_reason.hpp"
@@ -255,8 +254,9 @@ Decision run(const LocalVm& vm, const HostContext& host, const VmContext& contex
                 .why = "its memory was saved by hand; `inquest vm start` restores it"};
     if (host.hook == HookState::Status::failed || host.is_start_blocked) return release(vm);
     if (host.hook == HookState::Status::untested)
-        return {
-            .state = State::absent, .why = wire::hook_unproven, .is_obstructed = may_pass_on(vm)};
+        return {.state = State::absent,
+                .why = "the hook is not proven",
+                .is_obstructed = may_pass_on(vm)};
     if (!vm.desired->is_allowed && !continues_here(vm)) return release(vm);
     const auto* waiting = vm.in<phase::Waiting>();
     return waiting != nullptr ? wait(vm, *waiting, host, context) : start(vm, host, context);

@@ -68,17 +68,15 @@ void DefinitionTracker::step(LocalVm& vm, const Step& step) {
     vm.blockers = {};
     if (vm.desired && !is_ours(*vm.desired) && vm.desired->goal != wire::VmGoal::unowned)
         ran_ = Instant();
-    if (!step.desired.syncs_definitions) changed_ = step.now;
     if (!can_be_tracked(vm)) {
-        if (step.desired.syncs_definitions && !vm.has_definition())
-            vm.blockers.release = being_agreed;
+        if (!vm.has_definition()) vm.blockers.release = being_agreed;
     } else {
         look_at(vm, step);
         if (is_ours(*vm.desired)) {
             save_firmware(vm, step);
             peek_if_unlisted(vm, step);
             keep_note(vm, step);
-            if (step.desired.syncs_definitions) propose(vm, step);
+            propose(vm, step);
         }
         const bool is_patient =
             step.now < after(ran_, agreement_patience) && !step.desired.condemned;
@@ -240,7 +238,7 @@ std::vector<AgreedDisk> DefinitionTracker::with_extra_disks(std::vector<AgreedDi
     const std::vector<AgreedDisk> extra = extra_storage_.entries(
         extra_disks_seen(vm), step.identities, step.now, after(changed_, reach_patience));
     std::erase_if(drives, domain::is_extra);
-    return domain::with_extra(std::move(drives), extra, step.desired.disks_max);
+    return domain::with_extra(std::move(drives), extra, written_disks_max);
 }
 
 wire::DefinitionProposal DefinitionTracker::proposal(const LocalVm& vm, const Step& step) {
@@ -272,16 +270,15 @@ wire::DefinitionProposal DefinitionTracker::proposal(const LocalVm& vm, const St
             return next;
     }
     next.disks = with_extra_disks(disks_to_agree(vm, step), vm, step);
-    // Beyond the highest limit the VM stays marked; below a higher level it goes on without disks.
-    if (next.disks.size() > step.desired.disks_max) {
-        const bool is_refused = next.disks.size() > written_disks_max;
+    // Beyond the limit the VM stays marked.
+    if (next.disks.size() > written_disks_max) {
         next.disks.clear();
-        if (is_refused) return next;
+        return next;
     }
     next.evidence = vm.evidence.value_or(desired.evidence);
     const bool differs =
         definition_.unagreed || next.disks != desired.disks || next.evidence != desired.evidence;
-    if (!differs || current(vm).size() > step.desired.definition_bytes_max) return next;
+    if (!differs || current(vm).size() > definition_bytes_max) return next;
     next.definition = current(vm);
     const Size size = step.format.size_of(next.definition);
     next.memory_mib = size.memory_mib;
@@ -370,8 +367,7 @@ void DefinitionTracker::remark(const LocalVm& vm, const Step& step) const {
         add(Remark::edited, "");
     if (look_.actual.snapshots > 0) add(Remark::snapshots, std::to_string(look_.actual.snapshots));
     if (!is_ours(desired)) return;
-    const bool is_overdue =
-        !step.desired.syncs_definitions || step.now >= after(changed_, agreement_patience);
+    const bool is_overdue = step.now >= after(changed_, agreement_patience);
     if (definition_.unagreed && is_overdue && look_.jobs.empty() &&
         desired.drift != Drift::unreachable)
         add(Remark::not_agreed, look_.moved);

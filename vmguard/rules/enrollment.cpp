@@ -14,15 +14,17 @@ using DiskKind = domain::Identity::Kind;
 std::string problem_of(const Enrollment& enrollment, const domain::Disk& disk,
                        const domain::Identity& identity) {
     const domain::Source& source = disk.source;
-    if (source == domain::Source{} || (disk.is_drive() && enrollment.allows_media)) return "";
+    if (source == domain::Source{} || disk.is_drive()) return "";
     const std::string name = source.path.empty() ? domain::text_of(source) : source.path;
     const bool is_local = identity.kind == DiskKind::local_file &&
                           !(enrollment.agreed && domain::is_agreed(identity, *enrollment.agreed));
-    if (!disk.is_written() && (is_local || !enrollment.allows_media))
-        return fmt::format(
-            "disk {} holds a medium that other nodes may lack ({}): eject it first{}", disk.target,
-            name, enrollment.allows_media ? ", or move it to storage that all nodes share" : "");
-    return is_local ? name + " is on this node alone: move it to storage that all nodes share" : "";
+    if (!is_local) return "";
+    if (disk.is_written())
+        return name + " is on this node alone: move it to storage that all nodes share";
+    return fmt::format(
+        "disk {} holds a medium that other nodes may lack ({}): eject it first, or move it to "
+        "storage that all nodes share",
+        disk.target, name);
 }
 
 /// A new definition voids the VM's note and its mark, so it must name disks that exist.

@@ -16,7 +16,6 @@ struct Enrollment {
     Candidate candidate;  ///< with the definition that the ledger is to have
     std::optional<std::vector<AgreedDisk>> agreed;  ///< nothing: it is not guarded yet
     domain::Claims claims;                          ///< of the guarded VMs
-    bool allows_media = false;        ///< a guard of release 0.1 starts no VM that has one
     domain::Claims extra_claims{};    ///< on the extra disks of the guarded VMs, by their names
     domain::DiskTerms terms{};        ///< without evidence, unless it is guarded already
     std::string ignored_disks{};      ///< of an old definition on this node, as moved_disks()

@@ -181,7 +181,6 @@ std::optional<Enrollment> Reconciler::enrollment(Candidate candidate, Instant as
             driver_->with_disks(candidate.definition, candidate.live), candidate.live);
     enrollment.candidate = std::move(candidate);
     enrollment.claims = claims_.value_or(domain::Claims());
-    enrollment.allows_media = desired_ && desired_->syncs_definitions;
     return enrollment;
 }
 

@@ -1,8 +1,6 @@
 // Turns the hypervisor's listings and results into the events of a VM's state machine, and reports
 // the failures and the actions of people among them.
-#include "heartbeat/wire/bus/released_sentences.hpp"
 #include "vmguard/domain/restart_reason.hpp"
-#include "vmguard/rules/cluster_level.hpp"
 #include "vmguard/rules/lock_reason.hpp"
 #include "vmguard/rules/reconciler.hpp"
 
@@ -226,8 +224,6 @@ void Reconciler::observe(Entry& entry, const Listing& listing, const Clocks& now
 
 void Reconciler::observe_end(Entry& entry, End end, const Clocks& now) {
     LocalVm& vm = entry.vm;
-    // An older ledger has no entry for a stop, so that report would wait for ever.
-    if (end == End::stopped && !is_cluster_upgraded(*desired_)) end = End::unknown;
     // Only an owner can report a user's stop, so a co-owner judges it when it has inherited the VM.
     if (end == End::stopped && vm.desired && may_inherit(*vm.desired)) return;
     // A start that has ended with its guard is no crash, and this guard repeats it.
@@ -370,7 +366,7 @@ void Reconciler::finish_start(Entry& entry, const ActionResult& result, const Cl
         // A start that waits cuts the pause short.
         if (vm.actual && vm.actual->is_start_waiting) entry.refused = now.now;
         const Duration wait = examinations_.lock_wait(vm.uuid);
-        const std::string lead(is_locked ? wire::disk_is_in_use : "");
+        const std::string lead(is_locked ? "its disk is in use: " : "");
         const std::string why =
             is_locked && wait != wire::LockWait::none
                 ? lock_reason(wait, now.now - vm.owned_since)

@@ -1,5 +1,4 @@
 // The guard's status report to inquestd.
-#include "heartbeat/wire/bus/released_sentences.hpp"
 #include "vmguard/rules/reconciler.hpp"
 
 #include <algorithm>
@@ -75,12 +74,12 @@ void add_host_error(wire::GuardStatus& status, const HostContext& host, const Li
     status.error = host.is_responsive ? listing.start_blocker : message_or_empty(listing.error);
     status.error_kind = status.error.empty() ? HostError::none : HostError::other;
     if (!host.is_responsive && status.error.empty()) {
-        status.error = wire::not_answered_yet;
+        status.error = "the hypervisor has not answered yet";
         status.error_kind = HostError::slow_hypervisor;
     }
     if (host.is_responsive && host.hook != HookState::Status::proven) {
         const std::string& why = listing.hook.why;
-        status.error = wire::hook_unproven + (why.empty() ? "" : ": " + why);
+        status.error = "the hook is not proven" + (why.empty() ? "" : ": " + why);
         status.error_kind = why.empty() ? HostError::untested_hook : HostError::failed_hook;
     }
 }

@@ -139,7 +139,7 @@ Phase on(P, const PowerOffRequested& requested) {
 }
 
 Phase on(Waiting, const TimedOut&) { return Stopped{}; }
-template <OneOf<MoveFailed, ShuttingDown, PoweringOff> P>
+template <OneOf<ShuttingDown, PoweringOff> P>
 Phase on(P, const TimedOut&) {
     return Running{};
 }

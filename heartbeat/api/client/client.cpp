@@ -81,7 +81,6 @@ wire::ErrorReply Client::trouble(int error) const { return refusal(path_.string(
 
 Or<Client> Client::connect(const std::filesystem::path& folder) {
     std::filesystem::path path = folder / "inquestd.sock";
-    // An inquestd before 0.4 has no read-only socket if its status page is off.
     const std::filesystem::path read_only = folder / "watch.sock";
     const bool is_denied = ::access(path.c_str(), R_OK) != 0 && errno == EACCES;
     if (is_denied && ::access(read_only.c_str(), F_OK) == 0) path = read_only;

@@ -7,10 +7,6 @@
 namespace inquest::cli {
 namespace {
 
-Level level_in(const Json& ledger_reply) {
-    return static_cast<Level>(number_of(ledger_reply, "level").value_or(0));
-}
-
 bool knows_member(const Command& command, const std::string& node) {
     const Json here = ledger(command).value_or(Json::object());
     const Json& members = list_of(here, "members");
@@ -20,15 +16,10 @@ bool knows_member(const Command& command, const std::string& node) {
 
 }  // namespace
 
-Level cluster_level(const Command& command) {
-    const Or<Json> here = ledger(command);
-    return here ? level_in(*here) : 0;
-}
-
 std::optional<wire::ErrorReply> catch_up(const Command& command, const std::string& what,
                                          Waiting& waiting) {
     const Or<Json> here = ledger(command);
-    if (!here || level_in(*here) < 3 || text_of(*here, "standing") != "joined") return std::nullopt;
+    if (!here || text_of(*here, "standing") != "joined") return std::nullopt;
     const Or<Agreed> passed = agree(command, wire::BarrierChange{}, what, waiting);
     if (passed) return std::nullopt;
     wire::ErrorReply refusal = passed.error();

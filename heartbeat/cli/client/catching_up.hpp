@@ -14,12 +14,9 @@
 
 namespace inquest::cli {
 
-/// The cluster's level; 0 where inquestd does not tell one.
-Level cluster_level(const Command& command);
-
 /// Waits until this node has applied everything that was committed before the call. Returns the
 /// refusal if that takes too long. Nothing also where there is no barrier: without a daemon or a
-/// membership, or below level 3.
+/// membership.
 std::optional<wire::ErrorReply> catch_up(const Command& command, const std::string& what,
                                          Waiting& waiting);
 

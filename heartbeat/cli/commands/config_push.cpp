@@ -188,15 +188,6 @@ void show(const Command& command, const Difference& found) {
     for (const std::string& effect : effects) print("- " + clean(effect) + "\n");
 }
 
-/// A script for release 0.1 that replaces the text "3s" of condemn_after finds nothing to replace.
-void note_founding_timing(const Difference& found) {
-    if (!found.wanted.changes.empty() || found.has_unpushable ||
-        found.state.timing.condemn_after != Timing::founding().condemn_after)
-        return;
-    say("note: condemn_after is 10s, so a script that replaces its former \"3s\" changes "
-        "nothing\n");
-}
-
 wire::Exit ask_for_all(const Command& command, const Difference& found, Waiting& waiting) {
     const config::Wanted& wanted = found.wanted;
     for (const config::Wanted::Change& change : wanted.changes) {
@@ -243,7 +234,6 @@ wire::Exit run_config_push(const Command& command) {
     if (told(command, found->wanted.complaints) != wire::Exit::healthy)
         return refused("nothing is changed", "the file contains an invalid change",
                        "correct it; `inquest config show` prints what is agreed");
-    if (!command.life.guided) note_founding_timing(*found);
     return ask_for_all(command, *found, waiting);
 }
 

@@ -9,7 +9,7 @@
 namespace inquest::cli {
 
 /// Returns the status once each failed probe that `matters` has succeeded, one has failed again, or
-/// the time is up. A daemon of an older release cannot retry; its status is returned at once.
+/// the time is up.
 Or<api::Answer<api::Status>> status_after_retry(
     const Command& command, const std::function<bool(const api::FenceProbe&)>& matters);
 

@@ -24,8 +24,6 @@
 namespace inquest::cli {
 namespace {
 
-constexpr std::int64_t level_with_mutes = 4;
-
 void print_health_list(const Command& command, const api::Health& list) {
     print(command.json ? api::to_json(list) + "\n" : health_text(screen_here(), list));
 }
@@ -127,10 +125,6 @@ bool has_same_mute(const api::Health& list, const FindingMuted& change) {
 
 wire::Exit begin_mute(const Command& command, const health::Survey& seen, FindingMuted mute,
                       const std::string& what, Waiting& waiting) {
-    // An older inquestd would not understand the request.
-    if (seen.status.ledger && seen.status.level < level_with_mutes)
-        return refused(what, "some node runs a release that has no mutes",
-                       "run `inquest upgrade --all`");
     if (seen.list.mutes.size() >= mutes_max && !has_same_mute(seen.list, mute))
         return refused(what, "the cluster keeps at most " + std::to_string(mutes_max) + " mutes",
                        "end one with `inquest health unmute`");

@@ -187,7 +187,6 @@ wire::Exit run_report(const Command& command) {
     const Wall now = wall_now();
     const Wall since = period->since ? now - *period->since : Wall{};
     incidents::Past past = incidents::look_back(all->events, now, since);
-    // A cluster with a member of 0.4 keeps no history.
     incidents::VmHistory history;
     history.merge(
         files::read_whole(command.run / incidents::vm_history_file, incidents::vm_history_bytes_max)

@@ -2,7 +2,6 @@
 
 #include "heartbeat/api/vms.hpp"
 #include "heartbeat/cli/client/agreeing.hpp"
-#include "heartbeat/cli/client/catching_up.hpp"
 #include "heartbeat/cli/client/waiting.hpp"
 #include "vmguard/proxmox/config/protection.hpp"
 #include "vmguard/proxmox/config/survey.hpp"
@@ -54,8 +53,7 @@ void await_buttons_after_guard(const Command& command) {
     await_guest_file(command, id, "the hook script of " + id, [&](proxmox::Keys settings) {
         // Guarding by tag holds the guest's lock, so the guard clears this key afterwards.
         settings.erase("onboot");
-        const auto may_chain = proxmox::MayChain(cluster_level(command) >= 3);
-        return proxmox::protecting_arguments(settings, may_chain).empty();
+        return proxmox::protecting_arguments(settings).empty();
     });
 }
 

@@ -78,25 +78,6 @@ std::optional<wire::ErrorReply> unless_switched_off(const std::string& node,
                             wire::Exit::failed};
 }
 
-/// Below level 4 the cluster does not renew the storage cut of a removed node, and a new node with
-/// the same addresses lifts it.
-std::optional<wire::ErrorReply> ask_about_storage_cut(const Command& command,
-                                                      const std::string& node,
-                                                      const std::string& what) {
-    const auto status = ask<api::Status>(command);
-    if (!status) return status.error();
-    if (status->level >= 4) return std::nullopt;
-    const api::Peer* peer = find_peer(*status, node);
-    const bool is_only_cut = peer != nullptr && peer->condemned &&
-                             peer->condemned->person.empty() &&
-                             peer->condemned->receipt == Receipt::storage_cut;
-    if (!is_only_cut) return std::nullopt;
-    say("warning: " + node +
-        " is only cut off from its storage, and may still run VMs. The cut does not outlast its "
-        "removal: switch that machine off, or it may corrupt their disks\n");
-    return unless_switched_off(node, what);
-}
-
 /// Nothing fences a removed node.
 std::optional<wire::ErrorReply> ask_about_false_fence(const Or<ClusterState>& state,
                                                       const std::string& node,
@@ -121,9 +102,8 @@ void tell_of_vm_rules(const Or<ClusterState>& before, const std::string& node) {
     }
     if (names.empty()) return;
     say(node + " is in the --nodes or --prefer of " + listing(names) +
-        ". A new node of that name takes its place there" +
-        (before->level < 4 ? ", once all nodes are upgraded" : "") +
-        "; otherwise change them with `inquest vm guard`.\n");
+        ". A new node of that name takes its place there; otherwise change them with `inquest vm "
+        "guard`.\n");
 }
 
 /// Names the devices that only this node has used, and a storage cut that stays.
@@ -175,7 +155,6 @@ wire::Exit run_remove(const Command& command) {
     }
     if (const auto obstacle = in_the_way(command, node, what)) return refused(*obstacle);
     if (const auto declined = ask_about_bad_disks(command, node, what)) return refused(*declined);
-    if (const auto declined = ask_about_storage_cut(command, node, what)) return refused(*declined);
     const Or<ClusterState> settings = agreed_settings(command);
     if (const auto declined = ask_about_false_fence(settings, node, what))
         return refused(*declined);

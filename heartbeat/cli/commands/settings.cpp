@@ -113,14 +113,12 @@ void warn_of_open_fences(const api::Status& status) {
 /// The command exits with 0 even if a node is unreachable, because the cluster is disarmed.
 wire::Exit report_disarmed(const Command& command, const Agreed& agreed) {
     warn_of_open_fences(ask_or_empty<api::Status>(command));
-    const bool can_stop = cluster_level(command) >= 3;
     Waiting patience("5s");
     std::vector<std::string> enforcing;
     do {
         const Or<Json> here = ledger(command);
         enforcing = here ? enforcing_nodes(*here) : std::vector<std::string>{"unknown nodes"};
-    } while (can_stop && !enforcing.empty() &&
-             patience.goes_on("the nodes to stop enforcing their leases"));
+    } while (!enforcing.empty() && patience.goes_on("the nodes to stop enforcing their leases"));
     const bool news = agreed.news == Agreed::News::yes;
     print(command.json
               ? line({{"changed", news}, {"enforcing", enforcing}}) + "\n"
@@ -128,13 +126,11 @@ wire::Exit report_disarmed(const Command& command, const Agreed& agreed) {
                     "the cluster is not armed: it observes and records, but takes no action") +
                     (news ? "\n" : ", as it was already\n"));
     if (!enforcing.empty())
-        say(fmt::format(
-            "warning: the lease is still enforced on {}, so VMs there stop when the "
-            "networks go away; {}\n",
-            fmt::join(enforcing, ", "),
-            can_stop
-                ? "run `inquest disarm` again when every node is reachable and none is condemned"
-                : "upgrade all nodes first"));
+        say(
+            fmt::format("warning: the lease is still enforced on {}, so VMs there stop when the "
+                        "networks go away; run `inquest disarm` again when every node is reachable "
+                        "and none is condemned\n",
+                        fmt::join(enforcing, ", ")));
     else if (!command.json)
         print("No node enforces its lease: running VMs outlive a loss of all networks.\n");
     return wire::Exit::healthy;
@@ -202,7 +198,7 @@ wire::Exit run_maintenance(const Command& command) {
     const Maintenance wanted = command.life.on ? Maintenance::on : Maintenance::off;
     const std::string state =
         node + (command.life.on ? " is in maintenance" : " is not in maintenance");
-    const bool keeps_vms = command.life.on && command.life.keep_vms && cluster_level(command) >= 3;
+    const bool keeps_vms = command.life.on && command.life.keep_vms;
     if (command.life.on && !may_lose_vote(command, node))
         return refused(not_agreed(state), "the cluster needs its vote",
                        "bring the other voters back first: see `inquest status`");

@@ -8,7 +8,6 @@
 #include "heartbeat/cli/client/agreeing.hpp"
 #include "heartbeat/cli/client/asking.hpp"
 #include "heartbeat/cli/client/becoming_member.hpp"
-#include "heartbeat/cli/client/catching_up.hpp"
 #include "heartbeat/cli/commands/life.hpp"
 #include "heartbeat/cli/commands/upgrade_all.hpp"
 #include "heartbeat/cli/commands/upgrade_disks.hpp"
@@ -44,7 +43,6 @@ class Upgrade {
     wire::Exit run() {
         if (const auto done = rehearse()) return *done;
         warn_of_findings(command_);
-        warn_of_degraded_peers();
         using Step = wire::Exit (Upgrade::*)();
         const std::array<std::pair<const char*, Step>, 6> steps{{
             {"Checking the cluster", &Upgrade::check},
@@ -68,18 +66,6 @@ class Upgrade {
     }
 
  private:
-    /// A node of release 0.4 migrates over its first path only.
-    void warn_of_degraded_peers() const {
-        if (before_.level >= 4) return;
-        std::vector<std::string> degraded;
-        for (const api::Peer& peer : before_.peers) {
-            if (peer.verdict == Verdict::degraded) degraded.push_back(peer.name);
-        }
-        if (degraded.empty() || command_.life.keep_vms || command_.vm.live) return;
-        say("warning: not every path works to " + listing(degraded) +
-            ", so a VM may restart instead of migrating; see `inquest paths`\n");
-    }
-
     /// The health check does not wait for a peer that was degraded, as it may never answer.
     void await_versions() {
         const auto end = std::chrono::steady_clock::now() + std::chrono::seconds(15);
@@ -126,20 +112,14 @@ class Upgrade {
     }
 
     wire::Exit set_maintenance(Maintenance wanted) const {
-        const bool keeps_vms =
-            wanted == Maintenance::on && command_.life.keep_vms && cluster_level(command_) >= 3;
+        const bool keeps_vms = wanted == Maintenance::on && command_.life.keep_vms;
         Waiting waiting(command_.life.timeout);
         const Or<Agreed> agreed = agree(command_, wire::MaintenanceChange{node_, wanted, keeps_vms},
                                         "maintenance mode is not changed", waiting);
         return agreed ? wire::Exit::healthy : refused(agreed.error());
     }
 
-    bool can_keep_vms() const { return !before_.version.starts_with("0.1."); }
-
     wire::Exit check() {
-        if (command_.life.keep_vms && !can_keep_vms())
-            return stopped("a restart of 0.1 resets a node that runs guarded VMs",
-                           "leave out --keep-vms");
         const auto obstacle = command_.life.anyway ? std::nullopt : upgrade_obstacle(now());
         if (!obstacle) return wire::Exit::healthy;
         return stopped(obstacle->message, "fix that first, or add --force");
@@ -163,8 +143,7 @@ class Upgrade {
         }
         if (command_.life.keep_vms) return wire::Exit::healthy;
         Waiting waiting(command_.life.timeout);
-        return drain_.run(Drain::Way::away, waiting,
-                          can_keep_vms() ? Drain::MayStay::paused : Drain::MayStay::none);
+        return drain_.run(Drain::Way::away, waiting);
     }
 
     std::vector<std::string> apt(const char* option) const {
@@ -224,8 +203,8 @@ class Upgrade {
     /// inquestd stops first: it disarms the watchdog only while the guard reports no guests.
     wire::Exit restart() {
         const wire::Exit idle = await([&]() -> std::optional<std::string> {
-            const bool may_stop = command_.life.keep_vms || drain_.has_kept_vms() ||
-                                  !before_.watchdog.open || now().guests == RunningVms::none;
+            const bool may_stop = command_.life.keep_vms || !before_.watchdog.open ||
+                                  now().guests == RunningVms::none;
             if (may_stop) return std::nullopt;
             return "inquest-guardd to report that no guarded VM runs here";
         });

@@ -45,30 +45,6 @@ remote::Words turn_arguments(const Command& command, const remote::Words& files)
     return words;
 }
 
-auto upgrade_help(const Command& command, const remote::Host& host) {
-    return remote::run(host,
-                       {.words = remote::inquest_words(host, command, {"upgrade", "--help"})});
-}
-
-/// A turn is run by the `inquest` that the node has before it. Release 0.1 has no `upgrade`, and
-/// 0.3 lacks some of its options.
-std::optional<wire::ErrorReply> turn_obstacle(const Command& command, const remote::Host& host) {
-    const auto help = upgrade_help(command, host);
-    if (!help) return help.error().refusal;
-    const auto lacks = [&](const std::string& word) {
-        return help->output.find(word.substr(0, word.find('='))) == std::string::npos;
-    };
-    const std::string what = "no node is upgraded";
-    if (lacks("--no-install"))
-        return wire::ErrorReply{{what, "the release on " + host.name + " has no `inquest upgrade`",
-                                 "install the packages there with apt, and run the command again"}};
-    const remote::Words words = turn_arguments(command, {});
-    const auto unknown = std::ranges::find_if(words, lacks);
-    if (unknown == words.end()) return std::nullopt;
-    return wire::ErrorReply{
-        {what, "the release on " + host.name + " has no " + *unknown, "leave that option out"}};
-}
-
 class RollingUpgrade {
  public:
     RollingUpgrade(const Command& command, const api::Status& before)
@@ -79,8 +55,6 @@ class RollingUpgrade {
         for (const remote::Host& host : hosts_) {
             say(fmt::format("Node {} of {}: {}\n", done_.size() + 1, hosts_.size(), host.name));
             std::erase(waiting_nodes_, host.name);
-            if (const auto refusal = paused_vm_obstacle(host))
-                return stop_at(host.name, refused(*refusal));
             const auto vms = ask_or_empty<api::Vms>(command_);
             wire::Exit exit = give_turn(host);
             if (exit == wire::Exit::healthy) exit = await_cluster(vms);
@@ -104,8 +78,6 @@ class RollingUpgrade {
         for (const std::string& name : waiting_nodes_) {
             const Or<remote::Host> host = remote::reach_member(command_, name);
             if (host) {
-                if (auto obstacle = turn_obstacle(command_, *host)) return obstacle;
-                if (auto obstacle = paused_vm_obstacle(*host)) return obstacle;
                 hosts_.push_back(*host);
                 continue;
             }
@@ -115,43 +87,6 @@ class RollingUpgrade {
             left_out_.push_back(name);
         }
         return std::nullopt;
-    }
-
-    /// The first VM that the turn of `host` could power off, and that does not run in 10 s.
-    Or<std::optional<api::Vm>> endangered_vm(const remote::Host& host) const {
-        for (Waiting patience("10s");;) {
-            const auto status = ask<api::Status>(command_);
-            if (!status) return tl::unexpected(status.error());
-            if (status->level >= 3) return std::nullopt;
-            const auto vms = ask<api::Vms>(command_);
-            if (!vms) return tl::unexpected(vms.error());
-            const auto found = std::ranges::find_if(vms->vms, [&](const api::Vm& vm) {
-                const bool moves =
-                    vm.owner == host.name ? !command_.life.keep_vms : vm.home == host.name;
-                return moves && move_could_power_off(vm, *status);
-            });
-            if (found == vms->vms.end()) return std::nullopt;
-            if (!patience.goes_on(found->name + " to run")) return *found;
-        }
-    }
-
-    /// Below level 3 a move can power off a paused VM. Only an `inquest` that has --all leaves such
-    /// a VM where it is.
-    std::optional<wire::ErrorReply> paused_vm_obstacle(const remote::Host& host) const {
-        if (before_.level >= 3 || command_.vm.restart) return std::nullopt;
-        const auto endangered = endangered_vm(host);
-        if (!endangered) return endangered.error();
-        const std::optional<api::Vm>& paused = *endangered;
-        if (!paused) return std::nullopt;
-        const auto help = upgrade_help(command_, host);
-        if (!help) return help.error().refusal;
-        if (help->output.find("--all") != std::string::npos) return std::nullopt;
-        return wire::ErrorReply{
-            {host.name + " is not upgraded",
-             "its release would power off " + api::label(*paused) +
-                 (paused->state == api::VmState::paused ? ", which is paused" : " if it is paused"),
-             "run the command again once the VM runs, or install the packages there with apt "
-             "first"}};
     }
 
     /// In a script, the command of 0.5 restarts a VM unless it gets --live. With that it would move

@@ -3,7 +3,6 @@
 // Steps of `apply`: 1. read the file; 2. find its VMs; 3. check all of it, and plan; 4. have each
 // change agreed on; 5. wait for the starts. A second run plans only what is still missing.
 #include "heartbeat/api/vms.hpp"
-#include "heartbeat/cli/client/catching_up.hpp"
 #include "heartbeat/cli/client/confirming.hpp"
 #include "heartbeat/cli/commands/life.hpp"
 #include "heartbeat/cli/commands/vm_inventory.hpp"
@@ -91,23 +90,13 @@ Or<Agreed> submit_step(const Command& command, const vm_file::Step& step) {
     return unguard_vm(command);
 }
 
-/// Returns the step without what the cluster has held back, and warns about that.
-vm_file::Step as_taken(const Command& command, vm_file::Step step) {
-    if (step.action == vm_file::Action::change &&
-        warn_about_kept_limit(command,
-                              vm_options::patch_between(step.before.options, step.after.options)))
-        step.after.set("max_restarts", step.before.list("max_restarts"));
-    return step;
-}
-
 /// Stops at the first failure. Afterwards the plan has only the steps that changed something.
 std::optional<wire::ErrorReply> execute_plan(Command command, vm_file::Plan& plan, bool is_armed) {
     for (const vm_file::Step& step : std::exchange(plan.steps, {})) {
         command.vm.name = step.after.name;
         const Or<Agreed> agreed = submit_step(command, step);
         if (!agreed) return agreed.error();
-        vm_file::Step taken = as_taken(command, step);
-        if (agreed->news == Agreed::News::yes) plan.steps.push_back(std::move(taken));
+        if (agreed->news == Agreed::News::yes) plan.steps.push_back(step);
         if (step.action != vm_file::Action::stop) continue;
         if (const auto done = await_vm_state(command, Awaited::State::stopped); !done)
             return done.error();
@@ -136,9 +125,6 @@ wire::Exit run_vm_apply(const Command& command) {
     if (!declared) return refuse_vm_file(typed.file, declared.error());
     Or<VmInventory> inventory = VmInventory::read(command, "the file is not applied");
     if (!inventory) return refused(inventory.error());
-    if (cluster_level(command) < 3)
-        return refused(nothing_applied, "`vm apply` needs release 0.4 on all nodes",
-                       "finish the upgrade first");
     const Or<config::Complaints> obstacles = inventory->locate(command, *declared);
     if (!obstacles) return refused(obstacles.error());
     if (!obstacles->empty()) return refuse_vm_file(typed.file, *obstacles);

@@ -44,28 +44,17 @@ std::vector<Move> planned(const Command& command, const Json& plan, Drain::Way w
 Drain::Drain(const Command& command, std::string node)
     : command_(command), node_(std::move(node)), mover_(command) {}
 
-/// `inquest upgrade --no-install` empties a node whose inquestd is still of an older release.
-Or<Json> Drain::plan(const Stayers& stayers) const {
-    Or<Json> reply = ask(command_, {.verb = wire::Verb::drain, .node = node_});
-    if (reply || !wire::is_unknown_verb(reply.error().error)) return reply;
-    std::set<std::string> staying;
-    for (const auto& [uuid, reason] : stayers) staying.insert(uuid);
-    return ask<api::Vms>(command_).map(
-        [&](const api::Vms& vms) { return drain_by_fits(vms, node_, staying); });
-}
+Or<Json> Drain::plan() const { return ask(command_, {.verb = wire::Verb::drain, .node = node_}); }
 
 std::vector<Move> Drain::next_moves() const {
     const Json reply = plan().value_or(Json::object());
-    // An inquestd before 0.5 plans no retries.
-    std::vector<Move> moves =
-        labelled_moves(command_, list_of(reply, reply.contains("retry") ? "retry" : "drain"));
+    std::vector<Move> moves = labelled_moves(command_, list_of(reply, "retry"));
     const Liveness liveness(command_);
     std::erase_if(moves, [&](const Move& move) { return liveness.is_silent(move.to); });
     return moves;
 }
 
 std::optional<wire::ErrorReply> Drain::confirm(Way way, const std::string& what) {
-    if (auto refusal = mover_.check_flags(what)) return refusal;
     // The change of the maintenance mode reports an unknown node or a missing daemon.
     const Json moves = plan().value_or(Json::object());
     if (mover_.confirm_restarts(planned(command_, moves, way))) return std::nullopt;
@@ -96,36 +85,15 @@ std::optional<wire::ErrorReply> Drain::carry_out(Way way, std::vector<Move> move
             state.stage == MoveState::Stage::arrived || state.stage == MoveState::Stage::elsewhere;
         const std::string last = vm == nullptr ? "" : vm->last_stop;
         if (has_left && !last.empty()) say("warning: " + move.label + ": " + last + "\n");
-        const bool is_withheld = state.stage == MoveState::Stage::stays_paused ||
-                                 state.stage == MoveState::Stage::stays_unconfirmed;
-        if (is_withheld) withheld_[move.uuid] = state.stage;
         // The drain plans again after another command's move has failed, or its target is lost.
         if (state.stage != MoveState::Stage::arrived && !move.is_under_way &&
-            (is_withheld || !liveness.turns_out_silent(move.to)))
+            !liveness.turns_out_silent(move.to))
             stayers[move.uuid] = move.label + " (" + state.text +
                                  (state.stage == MoveState::Stage::needs_restart
                                       ? "; --restart moves it by a restart)"
                                       : ")");
     }
     return std::nullopt;
-}
-
-void Drain::forget_resumed(Stayers& stayers) {
-    if (withheld_.empty()) return;
-    for (const api::Vm& vm : ask_or_empty<api::Vms>(command_).vms) {
-        if (vm.state == api::VmState::running && withheld_.erase(vm.uuid) != 0)
-            stayers.erase(vm.uuid);
-    }
-}
-
-bool Drain::stays_paused(const std::string& uuid) const {
-    const auto found = withheld_.find(uuid);
-    return found != withheld_.end() && found->second == MoveState::Stage::stays_paused;
-}
-
-std::string Drain::advice_on_withheld() const {
-    return withheld_.empty() ? ""
-                             : ". A VM that may be paused moves once it runs, or with --restart";
 }
 
 wire::Exit Drain::conclude_return(const std::set<std::string>& due, const Stayers& stayers,
@@ -141,8 +109,7 @@ wire::Exit Drain::conclude_return(const std::set<std::string>& due, const Stayer
                           " could not move now" + (owner.empty() ? "" : " and stays on " + owner));
         commands.push_back("`inquest vm move " + shell_word(vm.name) + " " + node_ + "`");
     }
-    const std::string remedy =
-        "`inquest explain VM` says why; then run " + join(commands, ", ") + advice_on_withheld();
+    const std::string remedy = "`inquest explain VM` says why; then run " + join(commands, ", ");
     if (staying.empty())
         say(node_ + " has its VMs back\n");
     else if (may_stay == MayStay::all)
@@ -152,23 +119,7 @@ wire::Exit Drain::conclude_return(const std::set<std::string>& due, const Stayer
     return wire::Exit::healthy;
 }
 
-wire::Exit Drain::conclude_with_stayers(const std::vector<std::string>& staying, bool are_paused,
-                                        const std::string& what, MayStay may_stay) {
-    if (are_paused && may_stay == MayStay::paused) {
-        say("warning: " + node_ + " keeps " + join(staying, ", ") +
-            ". As with --keep-vms, its daemons must be back within the lease\n");
-        has_kept_vms_ = true;
-        return wire::Exit::healthy;
-    }
-    return refused(what, join(staying, ", ") + " could not move now",
-                   are_paused ? "resume the VM and run the command again, or add --restart"
-                              : remedy_for_stayers(command_, node_) + advice_on_withheld(),
-                   wire::Exit::degraded);
-}
-
 wire::Exit Drain::run(Way way, Waiting& waiting, MayStay may_stay) {
-    withheld_.clear();
-    has_kept_vms_ = false;
     const std::string what = node_ + (way == Way::away ? " has not handed over all its VMs"
                                                        : " has not got back all its VMs");
     Stayers stayers;
@@ -176,18 +127,15 @@ wire::Exit Drain::run(Way way, Waiting& waiting, MayStay may_stay) {
     bool has_moved = false;
     Waiting patience(room_awaited);
     for (;;) {
-        forget_resumed(stayers);
-        const Or<Json> reply = plan(stayers);
+        const Or<Json> reply = plan();
         if (!reply) return refused(reply.error());
         // The plan rests on the nodes' reports, which outlive a node by some seconds.
         const Liveness liveness(command_);
         std::vector<Move> moves;
         std::vector<std::string> staying, unplaced;
         Stayers reasons = stayers;
-        bool are_paused = true;
         for (const Move& move : planned(command_, *reply, way)) {
             due.insert(move.uuid);
-            are_paused = are_paused && stays_paused(move.uuid);
             reasons.emplace(move.uuid, move.label + (move.stays_for_uplink ? no_uplink_there : ""));
             if (stayers.contains(move.uuid))
                 staying.push_back(reasons[move.uuid]);
@@ -199,9 +147,7 @@ wire::Exit Drain::run(Way way, Waiting& waiting, MayStay may_stay) {
         if (!moves.empty()) {
             if (const auto refusal = carry_out(way, moves, what, stayers, waiting))
                 return refused(*refusal);
-            has_moved = has_moved || std::ranges::any_of(moves, [&](const Move& move) {
-                            return !withheld_.contains(move.uuid);
-                        });
+            has_moved = true;
             patience.renew();
             if (waiting.goes_on("the next moves")) continue;
             return refused(waiting.ended(what, "see `inquest vm list`", wire::Exit::failed));
@@ -224,7 +170,8 @@ wire::Exit Drain::run(Way way, Waiting& waiting, MayStay may_stay) {
         else if (staying.empty() && has_moved)
             say(node_ + " has handed over its VMs\n");
         if (staying.empty()) return wire::Exit::healthy;
-        return conclude_with_stayers(staying, are_paused, what, may_stay);
+        return refused(what, join(staying, ", ") + " could not move now",
+                       remedy_for_stayers(command_, node_), wire::Exit::degraded);
     }
 }
 

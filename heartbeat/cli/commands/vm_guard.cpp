@@ -15,11 +15,8 @@
 #include "heartbeat/cli/commands/vm_elsewhere.hpp"
 #include "heartbeat/cli/commands/vm_steps.hpp"
 #include "heartbeat/cli/text/vm_text.hpp"
-#include "heartbeat/cli/vm_file/cluster.hpp"
 #include "heartbeat/core/cluster/vm_entry.hpp"
 #include "heartbeat/vm_options/patch.hpp"
-#include "heartbeat/vm_options/values.hpp"
-#include "heartbeat/wire/bus/released_sentences.hpp"
 #include "heartbeat/wire/local/vm_definitions.hpp"
 
 #include <algorithm>
@@ -77,9 +74,7 @@ std::optional<wire::ErrorReply> objection(const std::string& name, const std::st
     const std::vector<std::string> problems = texts_of(domain, "problems");
     std::string why;
     for (const std::string& problem : problems) why += (why.empty() ? "" : "; ") + problem;
-    // A daemon before 0.5 sends only the sentence.
-    if (domain.contains("too_long") ? flag_of(domain, "too_long")
-                                    : why.starts_with(wire::definition_too_long))
+    if (flag_of(domain, "too_long"))
         return wire::ErrorReply{
             {what, why,
              "remove devices or metadata from it: docs/reference/limits.md has the limits"},
@@ -237,19 +232,6 @@ Or<Agreed> set_vm_options(const Command& command, const vm_options::Chosen& befo
                         waiting);
 }
 
-bool warn_about_kept_limit(const Command& command, const vm_options::Texts& patch) {
-    const auto typed = patch.find("max_restarts");
-    if (typed == patch.end() || cluster_level(command) >= 4) return false;
-    const auto vms = ask<api::Vms>(command);
-    const api::Vm* vm = vms ? find_vm(*vms, command.vm.name) : nullptr;
-    const RestartLimit wanted = vm_options::restart_limit(typed->second).value_or(RestartLimit{});
-    if (vm == nullptr || (vm->restarts == wanted.most && vm->window == wanted.window)) return false;
-    say("warning: " + command.vm.name +
-        " keeps its restart limit, because the new one would stop it for its earlier failures; "
-        "repeat the command when all nodes are upgraded\n");
-    return true;
-}
-
 wire::Exit run_vm_guard(const Command& command) {
     const std::string& name = command.vm.name;
     const Or<Json> here = ledger(command);
@@ -262,8 +244,7 @@ wire::Exit run_vm_guard(const Command& command) {
     const api::Vm* known = find_vm(*before, name);
     const std::string what =
         name + (known == nullptr ? " is not guarded" : " stays guarded as it was");
-    const bool sets_options =
-        known != nullptr && !command.vm.patch.empty() && cluster_level(command) >= 3;
+    const bool sets_options = known != nullptr && !command.vm.patch.empty();
     if (!sets_options) {
         if (const auto exit = guard_elsewhere(command, *before, what)) return *exit;
         waiting.renew();
@@ -297,7 +278,6 @@ wire::Exit run_vm_guard(const Command& command) {
     *turn = Descriptor();
     if (known == nullptr) await_buttons_after_guard(command);
     if (known != nullptr && !is_options_only) await_end_of_edit(command);
-    warn_about_kept_limit(command, command.vm.patch);
     const bool news = agreed->news == Agreed::News::yes;
     if (command.json) {
         print(line({{"guarded", name}, {"changed", news}, {"notes", notes}}) + "\n");

@@ -1,15 +1,12 @@
 #include "heartbeat/cli/commands/vm_mover.hpp"
 
-#include "heartbeat/api/status.hpp"
 #include "heartbeat/api/vms.hpp"
 #include "heartbeat/base/shell_word.hpp"
 #include "heartbeat/cli/client/agreeing.hpp"
 #include "heartbeat/cli/client/asking.hpp"
-#include "heartbeat/cli/client/catching_up.hpp"
 #include "heartbeat/cli/client/confirming.hpp"
 #include "heartbeat/cli/commands/proxmox_buttons.hpp"
 #include "heartbeat/cli/text/vm_text.hpp"
-#include "heartbeat/wire/bus/released_sentences.hpp"
 #include "heartbeat/wire/bus/vm_status.hpp"
 #include "vmguard/proxmox/config/guest_kind.hpp"
 
@@ -44,20 +41,6 @@ bool forbids_restart(const Command& command, const std::string& reason) {
     return command.vm.live || (!command.vm.restart && !can_ask());
 }
 
-/// Another command's migration may be about to leave the VM paused on its target.
-bool is_between_owners(const Move& move, const api::Vms& vms) {
-    const api::Vm* vm = vm_by_uuid(vms, move.uuid);
-    return !move.is_under_way && !move.from.empty() && vm != nullptr && !vm->owner &&
-           vm->wanted == TargetRole::running;
-}
-
-/// What has made a planned move needless. Empty: nothing.
-std::string change_since_plan(const api::Vm& vm, const Move& move) {
-    if (vm.wanted == TargetRole::stopped) return "it was stopped meanwhile";
-    if (!vm.owner || *vm.owner == move.from || *vm.owner == move.to) return "";
-    return "it is on " + *vm.owner + " instead";
-}
-
 std::vector<EndedMove> once_unlocked(const Command& command, std::vector<EndedMove> ended) {
     for (const EndedMove& one : ended) {
         if (one.state.stage == Stage::arrived && !command.vm.incoming)
@@ -68,18 +51,10 @@ std::vector<EndedMove> once_unlocked(const Command& command, std::vector<EndedMo
 
 }  // namespace
 
-Mover::Mover(const Command& command) : command_(command), has_terms_(cluster_level(command) >= 3) {}
-
-std::optional<wire::ErrorReply> Mover::check_flags(const std::string& what) const {
-    if (!command_.vm.live || has_terms_) return std::nullopt;
-    return wire::ErrorReply{
-        {what, fmt::format("--live needs release {} on all nodes", first_version_of(3)),
-         "leave it out; until then a failed migration restarts the VM"},
-        wire::Exit::failed};
-}
+Mover::Mover(const Command& command) : command_(command) {}
 
 bool Mover::may_restart(const Move& move) const {
-    if (!has_terms_ || restartable_.contains(move.uuid)) return true;
+    if (restartable_.contains(move.uuid)) return true;
     return command_.vm.restart && !tried_.contains(move.uuid);
 }
 
@@ -87,11 +62,7 @@ bool Mover::confirm_restarts(const std::vector<Move>& moves) {
     std::set<std::string> named;
     for (const Move& move : moves) {
         if (move.restart_reason.empty() || restartable_.contains(move.uuid)) continue;
-        if (forbids_restart(command_, move.restart_reason)) {
-            // Without terms the ledger would still restart the VM.
-            if (!has_terms_) return false;
-            continue;
-        }
+        if (forbids_restart(command_, move.restart_reason)) continue;
         say(fmt::format("only a restart can move {} to {}: {}\n", move.label, move.to,
                         move.restart_reason));
         named.insert(move.uuid);
@@ -134,8 +105,8 @@ MoveState Mover::follow(Watched& watched, const api::Vms& vms, Waiting& waiting)
         waiting.renew();
     // Without figures it is only an attempt, which may end in a restart.
     const bool has_figures = !state.text.empty() &&
-                             state.text != wire::migrating_to + watched.move.to &&
-                             state.text != wire::released_sentence(wire::VmReason::migrating, "");
+                             state.text != "migrating to " + watched.move.to &&
+                             state.text != "migrating to another node";
     if (has_figures && state.text != watched.printed && now >= watched.progress_due) {
         say(watched.move.label + ": " + state.text + "\n");
         watched.printed = state.text;
@@ -145,65 +116,19 @@ MoveState Mover::follow(Watched& watched, const api::Vms& vms, Waiting& waiting)
                                         watched.move.from, watched.move.to)};
 }
 
-std::optional<MoveState> Mover::power_off_risk(const Move& move, const api::Vms& vms) const {
-    if (has_terms_ || move.is_under_way) return std::nullopt;
-    const api::Vm* vm = vm_by_uuid(vms, move.uuid);
-    if (vm == nullptr || vm->owner == move.to || vm->state == api::VmState::running ||
-        !move_could_power_off(*vm, ask_or_empty<api::Status>(command_)))
-        return std::nullopt;
-    const std::string risk = ", and a move can power it off until all nodes run 0.4 or later";
-    if (vm->state == api::VmState::paused)
-        return MoveState{Stage::stays_paused, "it is paused" + risk};
-    return MoveState{Stage::stays_unconfirmed, "its state is " + vm->state.text() + risk};
-}
-
-Or<api::Vms> Mover::await_running(const std::vector<Move>& moves, Waiting& waiting) const {
-    const Clock::time_point began = Clock::now();
-    Waiting patience(fmt::format("{}s", resume_time.count()));
-    for (;;) {
-        Or<api::Vms> vms = ask<api::Vms>(command_);
-        std::string blocker = vms ? "" : "an answer: " + vms.error().error.what;
-        for (const Move& move : moves) {
-            if (blocker.empty() && (is_between_owners(move, *vms) || power_off_risk(move, *vms)))
-                blocker = move.vm + " to run";
-        }
-        if (!blocker.empty() && patience.goes_on(blocker)) continue;
-        waiting.extend(Clock::now() - began);
-        return vms;
-    }
-}
-
 Or<std::vector<EndedMove>> Mover::attempt(const std::vector<Move>& moves, Yields yields,
                                           const std::string& what, Waiting& waiting) const {
-    const Or<api::Vms> before =
-        has_terms_ ? ask_or_empty<api::Vms>(command_) : await_running(moves, waiting);
-    if (!before) return tl::unexpected(before.error());
+    const api::Vms before = ask_or_empty<api::Vms>(command_);
     std::vector<Watched> open;
     std::vector<EndedMove> ended;
-    for (Move move : moves) {
-        const api::Vm* vm = vm_by_uuid(*before, move.uuid);
-        // Without terms the ledger would let the move undo what has happened during that wait.
-        if (!has_terms_ && vm != nullptr) {
-            const std::string change = change_since_plan(*vm, move);
-            if (yields == Yields::yes && !change.empty()) {
-                ended.push_back({move, {Stage::elsewhere, change}});
-                continue;
-            }
-            move.from = vm->owner.value_or(move.from);
-        }
-        if (const auto risk = power_off_risk(move, *before)) {
-            if (!command_.vm.restart) {
-                ended.push_back({move, *risk});
-                continue;
-            }
-            say("warning: " + move.label + " moves because of --restart: " + risk->text + "\n");
-        }
+    for (const Move& move : moves) {
+        const api::Vm* vm = vm_by_uuid(before, move.uuid);
         open.push_back({move, vm != nullptr && is_paused_by_hand(*vm)});
         if (move.is_under_way) continue;
         const wire::VmTargetChange change{
             .vm = move.vm,
             .node = move.to,
-            .from = (yields == Yields::yes || command_.vm.incoming) && has_terms_ ? move.from : "",
+            .from = yields == Yields::yes || command_.vm.incoming ? move.from : "",
             .is_live_only = !may_restart(move),
             .is_external = command_.vm.incoming,
             .discards_memory = command_.verb == Verb::vm_move && command_.vm.restart};

@@ -2,8 +2,7 @@
 // `upgrade` share it.
 //
 // A move is live-only until a restart of that VM is allowed: by --restart, or by an answer at the
-// terminal. A script restarts a container unasked, since nothing else moves one. Only --restart
-// allows a move that cuts a paused VM's power.
+// terminal. A script restarts a container unasked, since nothing else moves one.
 #pragma once
 
 #include "heartbeat/api/vms.hpp"
@@ -34,9 +33,6 @@ class Mover {
     enum class Yields : std::uint8_t { no, yes };
 
     explicit Mover(const Command& command);
-
-    /// Refuses --live in a cluster that cannot promise it.
-    std::optional<wire::ErrorReply> check_flags(const std::string& what) const;
 
     /// Names the VMs that only a restart can move, and asks once for all of them. False: the person
     /// has said no.
@@ -72,16 +68,11 @@ class Mover {
     /// Offers a restart for the moves that need one.
     Or<std::vector<EndedMove>> restart_rest(Or<std::vector<EndedMove>> ended,
                                             const std::string& what, Waiting& waiting);
-    /// How a move ends instead, if it could power off its VM.
-    std::optional<MoveState> power_off_risk(const Move& move, const api::Vms& vms) const;
-    /// Gives such VMs time to run, which does not count in `waiting`. Returns the last listing.
-    Or<api::Vms> await_running(const std::vector<Move>& moves, Waiting& waiting) const;
     Or<std::vector<EndedMove>> attempt(const std::vector<Move>& moves, Yields yields,
                                        const std::string& what, Waiting& waiting) const;
     MoveState follow(Watched& watched, const api::Vms& vms, Waiting& waiting) const;
 
     const Command& command_;
-    bool has_terms_;                     ///< the cluster's level knows live-only moves
     std::set<std::string> restartable_;  ///< uuids
     /// By uuid, the targets so far of each VM that still looks for a live migration.
     std::map<std::string, std::set<std::string>> tried_;

@@ -93,14 +93,11 @@ Or<VmAnswer> have(const Command& command, const wire::VmTargetChange& change,
     return vm;
 }
 
-/// The reply to `fit`. An inquestd before 0.4 only lists the nodes that fit.
-Or<Json> fit_of(const Command& command, const api::Vm& vm, const std::string& node) {
+/// The reply to `fit`.
+Or<Json> fit_of(const Command& command, const std::string& node) {
     wire::Request request{.verb = wire::Verb::fit, .node = node};
     request.vm = command.vm.name;
-    Or<Json> reply = ask(command, request);
-    if (reply || !wire::is_unknown_verb(reply.error().error)) return reply;
-    const bool can = std::ranges::count(vm.fits, node) > 0;
-    return Json{{"obstacle", can ? "" : "it does not fit there"}};
+    return ask(command, request);
 }
 
 void warn_of_overcommit(const std::string& name, const std::string& warning) {
@@ -117,7 +114,7 @@ std::map<std::string, std::string> overcommit_warnings(const Command& command,
     for (const api::Room& room : vms.rooms) {
         const std::string& node = room.node;
         if (chosen.empty() ? vm->fits.empty() : node == chosen)
-            warnings[node] = text_of(fit_of(command, *vm, node).value_or(Json()), "warning");
+            warnings[node] = text_of(fit_of(command, node).value_or(Json()), "warning");
     }
     return warnings;
 }
@@ -126,14 +123,10 @@ std::map<std::string, std::string> overcommit_warnings(const Command& command,
 Or<VmAnswer> cancel_move(const Command& command, const api::Vm& vm, const std::string& what,
                          Waiting& waiting) {
     const std::string target = vm.moving_to.value_or("");
-    const bool is_confirmed = cluster_level(command) >= 3;
-    const wire::VmTargetChange change{.vm = command.vm.name,
-                                      .from = is_confirmed ? vm.owner.value_or("") : ""};
+    const wire::VmTargetChange change{.vm = command.vm.name, .from = vm.owner.value_or("")};
     const Or<Agreed> agreed = agree(command, change, what, waiting,
                                     {EntryRefusal::target_stopped, EntryRefusal::not_owner});
     if (!agreed) return tl::unexpected(agreed.error());
-    if (!is_confirmed)
-        say("warning: until all nodes are upgraded, a migration that has begun is not aborted\n");
     const auto blocker_of = [&](const api::Vm& now) -> std::optional<std::string> {
         if (now.move_cancelled) return now.owner.value_or("") + " to abort the move to " + target;
         const bool is_placed = now.owner.has_value() || now.state == api::VmState::stopped;
@@ -167,12 +160,6 @@ wire::Exit report_move(const Command& command, const EndedMove& ended, const std
     const Move& move = ended.move;
     if (ended.state.stage == MoveState::Stage::elsewhere)
         return refused(what, ended.state.text, "see `inquest explain " + shell_word(move.vm) + "`");
-    if (ended.state.stage == MoveState::Stage::stays_paused)
-        return refused(what, ended.state.text,
-                       "it stays on " + move.from + "; resume it first, or add --restart");
-    if (ended.state.stage == MoveState::Stage::stays_unconfirmed)
-        return refused(what, ended.state.text,
-                       "it stays on " + move.from + "; wait until it runs, or add --restart");
     if (ended.state.stage != MoveState::Stage::arrived)
         return refused(what, ended.state.text,
                        "it stays on " + move.from +
@@ -216,8 +203,8 @@ std::optional<wire::Exit> override_veto(const Command& command, const std::strin
     return std::nullopt;
 }
 
-bool fits_on(const Command& command, const api::Vm& vm, const std::string& node) {
-    const Or<Json> fit = fit_of(command, vm, node);
+bool fits_on(const Command& command, const std::string& node) {
+    const Or<Json> fit = fit_of(command, node);
     return fit && text_of(*fit, "obstacle").empty();
 }
 
@@ -234,7 +221,7 @@ Or<std::string> node_of_edit(const Command& command, const std::string& what) {
         const std::string &kind = finding.kind, &where = finding.node;
         if (kind != "edited" && kind != "stray-edit") continue;
         const bool is_wanted_there = command.vm.to.empty() || command.vm.to == where;
-        if (kind != "edited" || !node.empty() || !is_wanted_there || !fits_on(command, *vm, where))
+        if (kind != "edited" || !node.empty() || !is_wanted_there || !fits_on(command, where))
             return tl::unexpected(wire::ErrorReply{
                 {what, "it was edited on " + where + ", and would start without that edit",
                  "run `inquest vm guard " + shell_word(command.vm.name) +
@@ -255,7 +242,7 @@ Or<std::string> requested_node(const Command& command, const api::Vm& vm, const 
     if (owner == node) return node;
     if (!owner.empty())
         return refusal(owner + " owns it", "use `inquest vm move " + name + " " + node + "`");
-    const Or<Json> fit = fit_of(command, vm, node);
+    const Or<Json> fit = fit_of(command, node);
     if (!fit) return refusal(fit.error().error.why, fit.error().error.remedy);
     const bool fits_elsewhere = std::ssize(vm.fits) > std::ranges::count(vm.fits, node);
     if (const std::string obstacle = text_of(*fit, "obstacle"); !obstacle.empty())
@@ -331,8 +318,7 @@ std::string result_line(const api::Vm& vm) {
 
 Waiting waiting_for_shutdown(const Command& command, const api::Vm& vm) {
     const Duration usual = config::parse_duration(command.vm.timeout).value_or(Duration::zero());
-    // A daemon of release 0.4 sends only the option.
-    return Waiting(config::duration_text(usual + std::max(vm.shutdown_time, vm.shutdown_timeout)));
+    return Waiting(config::duration_text(usual + vm.shutdown_time));
 }
 
 Or<Agreed> request_vm_state(const Command& command, Awaited::State state) {
@@ -405,11 +391,10 @@ wire::Exit run_vm_move(const Command& command) {
     Or<VmAnswer> vm = guarded_vm(command, what);
     if (!vm) return refused(vm.error());
     Mover mover(command);
-    if (const auto refusal = mover.check_flags(what)) return refused(*refusal);
     if (command.vm.incoming && !vm->owner)
         return refused(what, "no node owns it", "see `inquest vm list`");
     const bool is_there = vm->owner.value_or("") == to;
-    const Or<Json> fit = is_there ? Json::object() : fit_of(command, *vm, to);
+    const Or<Json> fit = is_there ? Json::object() : fit_of(command, to);
     if (!fit) return refused(what, fit.error().error.why, fit.error().error.remedy);
     if (const std::string obstacle = text_of(*fit, "obstacle"); !obstacle.empty())
         return refused(what, to + " could not take it now: " + obstacle,

@@ -23,8 +23,6 @@ Or<Agreed> guard_new_vm(const Command& command, const vm_options::Chosen& option
 /// Asks only for the options that differ.
 Or<Agreed> set_vm_options(const Command& command, const vm_options::Chosen& before,
                           const vm_options::Chosen& after);
-/// Warns and returns true if the cluster has held back the restart limit of an agreed patch.
-bool warn_about_kept_limit(const Command& command, const vm_options::Texts& patch);
 Or<Agreed> unguard_vm(const Command& command);
 
 /// Returns when the cluster has agreed on it.

@@ -151,11 +151,7 @@ wire::Exit run_vm_unguard(const Command& command) {
     print(name +
           " is no longer guarded: nothing restarts it, and nothing keeps it from being started "
           "twice\n");
-    if (!keep_node.empty())
-        print(unguard_text(name, keep_node, pending));
-    else if (flag_of(agreed->answer, "leaves_copies"))
-        say("warning: not every node runs 0.4, so the nodes that have run " + name +
-            " keep their libvirt definitions: run `virsh undefine --keep-nvram` on all but one\n");
+    if (!keep_node.empty()) print(unguard_text(name, keep_node, pending));
     return wire::Exit::healthy;
 }
 

@@ -62,9 +62,6 @@ InquestCluster read_inquest(const Command& command) {
     for (const api::Vm& vm : reply->vms)
         cluster.view.vms[vm.name] = {vm.owner.value_or(""), vm.state,
                                      vm.wanted == TargetRole::running, vm.moving_to.has_value()};
-    if (cluster_level(command) < 3)
-        cluster.obstacles.emplace_back(
-            "an import needs release 0.4 on all nodes; `inquest status` shows the versions");
     if (command.importing.undo) return cluster;
     const auto is_ready = [](const auto& host) { return host.second.empty(); };
     if (!reply->armed)

@@ -151,7 +151,6 @@ std::vector<Item*> merge_report(const Json& report, const std::string& node, Pla
     std::vector<Item*> missing;
     for (Item& item : plan.items) {
         const bool is_expected = item.has_work() && item.node == node;
-        // A node of 0.4 also reports another node's VM whose --after it has failed to set.
         if (update_from_json(report, item))
             item.is_selected = true;
         else if (is_expected)

@@ -14,7 +14,7 @@ std::string title_of_fault(const api::Word<api::ForecastFault>& fault);
 std::string outage_length(std::optional<double> seconds);
 
 /// The times, their reasons and the best advice, after an empty line. Empty if the reply about
-/// guarded VMs has no forecast, as from an older daemon.
+/// guarded VMs has no forecast.
 std::string forecast_text(const Screen& screen, const api::Vms& reply);
 
 /// True if the node is up, and the forecast has no fault of it after which its VMs start elsewhere.

@@ -49,11 +49,10 @@ wire::ErrorMessage sentence(EntryRefusal refusal) {
         case EntryRefusal::kind_fixed:
             return {"", "a path's name and kind cannot change", "add a new path at the end"};
         case EntryRefusal::no_room:
-            return {
-                "",
-                "the cluster is full: the limits are 64 nodes, 16 paths, 64 fence devices, and "
-                "1024 VMs with 16 MiB of XML (32, 16, 32, 256 and 4 MiB until all nodes run 0.3)",
-                "remove one that is not needed any more"};
+            return {"",
+                    "the cluster is full: the limits are 64 nodes, 16 paths, 64 fence devices, and "
+                    "1024 VMs with 16 MiB of XML",
+                    "remove one that is not needed any more"};
         case EntryRefusal::joined_already:
             return {"", "the invitation was used already", "invite the node again"};
         case EntryRefusal::wrong_invitation:

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "heartbeat/cli/text/reply.hpp"
+#include "heartbeat/core/cluster/entry_refusal.hpp"
 #include "heartbeat/wire/local/control.hpp"
 
 #include <cstdint>

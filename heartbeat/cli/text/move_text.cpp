@@ -15,28 +15,6 @@ namespace {
 
 using Stage = MoveState::Stage;
 
-/// The room with the most free memory among those that the VM fits and `is_wanted` accepts.
-template <typename IsWanted>
-std::string roomiest(const api::Vms& vms, const api::Vm& vm, IsWanted is_wanted) {
-    std::string best;
-    std::int64_t most = -1;
-    for (const api::Room& room : vms.rooms) {
-        const std::string& node = room.node;
-        const std::int64_t free = room.memory_free_mib;
-        if (free <= most || !is_wanted(node) || std::ranges::count(vm.fits, node) == 0) continue;
-        best = node;
-        most = free;
-    }
-    return best;
-}
-
-void add_move(Json& list, const api::Vm& vm, const std::string& to) {
-    const auto has_target = [](const Json& move) { return !text_of(move, "to").empty(); };
-    if (!to.empty() && std::any_of(list.begin(), list.end(), has_target)) return;
-    list.push_back(
-        {{"uuid", vm.uuid}, {"vm", vm.name}, {"from", vm.owner.value_or("")}, {"to", to}});
-}
-
 MoveState of_failure(const api::MoveFailure& failure) {
     const bool needs_restart = failure.cause == FailedMove::Cause::needs_restart;
     return {needs_restart ? Stage::needs_restart : Stage::failed, failure.why};
@@ -54,22 +32,6 @@ std::vector<Move> moves_of(const Json& list) {
     return moves;
 }
 
-Json drain_by_fits(const api::Vms& vms, const std::string& node,
-                   const std::set<std::string>& staying) {
-    Json away = Json::array(), back = Json::array();
-    for (const api::Vm& vm : vms.vms) {
-        const std::string owner = vm.owner.value_or("");
-        if (vm.wanted != TargetRole::running || owner.empty()) continue;
-        const bool leaves = owner == node;
-        if (!leaves && vm.home != node) continue;
-        const auto is_wanted = [&](const std::string& to) {
-            return !staying.contains(vm.uuid) && (leaves ? to != node : to == node);
-        };
-        add_move(leaves ? away : back, vm, roomiest(vms, vm, is_wanted));
-    }
-    return {{"drain", away}, {"return", back}};
-}
-
 MoveState move_state(const api::Vm& vm, const Move& move) {
     const std::string owner = vm.owner.value_or(""), target = vm.moving_to.value_or("");
     if (vm.wanted == TargetRole::stopped)
@@ -83,23 +45,13 @@ MoveState move_state(const api::Vm& vm, const Move& move) {
         vm.reason == wire::VmReason::migrating || vm.reason == wire::VmReason::switchover;
     if (target == move.to && migrates) return {Stage::migrating, vm.why};
     if (target == move.to && vm.co_owner == move.to) return {Stage::migrating};
-    // An inquestd before 0.4 does not say whether a move is under way.
-    const bool has_ended = vm.reports_moves && target != move.to;
     if (!owner.empty() && owner != move.to &&
         (vm.state == api::VmState::running || vm.state == api::VmState::paused)) {
         if (owner != move.from) return {Stage::elsewhere, "it runs on " + owner + " instead"};
-        if (has_ended) return {Stage::failed, "the move was withdrawn, or its target was lost"};
+        if (target != move.to)
+            return {Stage::failed, "the move was withdrawn, or its target was lost"};
     }
     return {Stage::waiting, vm_blocker(vm, {Awaited::State::runs, move.to}).value_or(move.vm)};
-}
-
-bool move_could_power_off(const api::Vm& vm, const api::Status& status) {
-    if (!vm.owner || vm.wanted != TargetRole::running) return false;
-    const api::Peer* owner = find_peer(status, *vm.owner);
-    const bool is_condemned = owner != nullptr && owner->condemned && !owner->condemned->held;
-    if (is_condemned && status.armed && !owner->maintenance) return false;
-    using enum api::VmState;
-    return vm.state == paused || vm.state == starting || vm.state == unknown;
 }
 
 NextTry next_try(const Move& planned, const std::set<std::string>& tried) {

@@ -2,7 +2,6 @@
 // replies.
 #pragma once
 
-#include "heartbeat/api/status.hpp"
 #include "heartbeat/api/vms.hpp"
 #include "heartbeat/cli/text/reply.hpp"
 
@@ -30,23 +29,15 @@ struct Move {
 
 std::vector<Move> moves_of(const Json& list);
 
-/// The reply to `drain`, made of the reply to `vms` of an inquestd before 0.4. That one reserves no
-/// room, so each list gives a target to one VM only and leaves out the others that fit somewhere.
-/// The VMs whose uuids are in `staying` get no target, so that the next one has its turn.
-Json drain_by_fits(const api::Vms& vms, const std::string& node,
-                   const std::set<std::string>& staying);
-
 struct MoveState {
     enum class Stage : std::uint8_t {
         waiting,    ///< `text`: for what
         migrating,  ///< `text`: the hypervisor's progress
         paused,     ///< on the target, whose guard resumes a VM that ran before
         arrived,
-        needs_restart,      ///< it runs on where it was; `text`: why
-        failed,             ///< the same
-        stays_paused,       ///< the move was not requested; `text`: why
-        stays_unconfirmed,  ///< the same, for a VM that may be paused
-        elsewhere,          ///< it is stopped, or runs on a third node; `text` says which
+        needs_restart,  ///< it runs on where it was; `text`: why
+        failed,         ///< the same
+        elsewhere,      ///< it is stopped, or runs on a third node; `text` says which
     };
     Stage stage = Stage::waiting;
     std::string text{};
@@ -54,10 +45,6 @@ struct MoveState {
 
 /// `vm`: of a reply to `vms` that is younger than the request for the move.
 MoveState move_state(const api::Vm& vm, const Move& move);
-
-/// Below level 3 a move powers off a paused VM. True if `vm` is paused or may be, as when it
-/// starts, has just arrived, or is not reported. False where the cluster is fencing its node.
-bool move_could_power_off(const api::Vm& vm, const api::Status& status);
 
 enum class NextTry : std::uint8_t { migration, restart_only, none };
 

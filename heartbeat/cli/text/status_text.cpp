@@ -84,9 +84,7 @@ std::string watchdog_sentence(const api::Status& status) {
     std::string text = "Watchdog: " + watchdog.device + ", fed; ";
     if (status.guests == RunningVms::none) return text + "no guarded VM runs here.";
     text += status.guests == RunningVms::some ? "VMs run" : "VMs may run";
-    // Below level 3 a node always enforces its lease, and may not say so.
-    if (status.level >= 3 && !watchdog.enforces_lease)
-        return text + "; since `inquest disarm` they need no lease.";
+    if (!watchdog.enforces_lease) return text + "; since `inquest disarm` they need no lease.";
     return text + "; reset within " +
            format_duration(watchdog.reset_within.value_or(Duration::zero())) +
            " of losing the lease.";

@@ -68,9 +68,7 @@ std::optional<std::string> lacking_after_restart(const api::Status& before,
             if (earlier.name != peer.name || earlier.verdict != Verdict::alive) continue;
             if (peer.verdict != Verdict::alive)
                 return "heartbeats from " + peer.name + " on every path";
-            // An inquestd of 0.1, which may watch the others' turns, reports no peer's version.
-            if (peer.version.empty() && !status.version.starts_with("0.1."))
-                return "the version of " + peer.name;
+            if (peer.version.empty()) return "the version of " + peer.name;
         }
     }
     if (!before.watchdog.open) return std::nullopt;

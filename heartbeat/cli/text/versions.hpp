@@ -10,7 +10,7 @@
 
 namespace inquest::cli {
 
-/// "Versions: n1 runs 0.2.0; n2 and n3 run 0.1.0." `installed`: the version on this node's disk.
+/// "Versions: n1 runs 0.6.0; n2 and n3 run 0.5.0." `installed`: the version on this node's disk.
 std::string versions_sentence(const api::Status& status, const std::string& installed);
 
 /// The members that are known to run another version than this node.

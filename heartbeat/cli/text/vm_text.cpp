@@ -145,7 +145,6 @@ std::string huge_pages(const api::Room& room) {
     return join(pools, ", ");
 }
 
-/// Empty where an older inquestd does not report the field.
 std::string mib(std::optional<std::int64_t> size) {
     return size ? std::to_string(*size) + " MiB" : "";
 }
@@ -225,9 +224,7 @@ std::string vm_text(const Screen& screen, const api::Vm& vm) {
         {"starts after", order_line(service)},
         {"prefers", preference_line(service)},
     };
-    // A daemon of release 0.4 sends no `options`.
     std::map<std::string, std::string> options = vm.options;
-    if (options.empty()) options = {{"spread", service.spread}, {"together", service.together}};
     for (const vm_options::Option& row : vm_options::all_options()) {
         if (row.label != nullptr) lines.emplace_back(row.label, options[row.name]);
     }

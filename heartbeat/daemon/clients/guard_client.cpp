@@ -131,12 +131,12 @@ bool GuardClient::may_send(const wire::LeaseUpdate& lease) {
 }
 
 /// A daemon that has not met a coordinator since its start cannot say which VMs it owns. Its lease
-/// is valid nevertheless. A guard of version 0.3 does not read this message.
+/// is valid nevertheless.
 void GuardClient::send_lease() {
     const wire::LeaseUpdate lease = callbacks_.lease_without_ledger();
     const bool is_known =
         lease.left > Duration::zero() || !lease.is_enforced || lease.read.now >= silent_until_;
-    if (is_known && socket_.protocol() >= 2) socket_.send(lease);
+    if (is_known) socket_.send(lease);
 }
 
 void GuardClient::send_soon() {

@@ -35,7 +35,7 @@ void GuardSocket::accept(Descriptor fd) {
     }
     service::enlarge_send_buffer(fd.get(), send_buffer_bytes);
     line_ = std::make_shared<asio::posix::stream_descriptor>(io_, fd.release());
-    protocol_ = 0;
+    protocol_ = wire::guard_version_min;
     inbox_ = {};
     outbox_ = {};
     awaits_room_ = false;
@@ -67,17 +67,19 @@ void GuardSocket::receive() {
                 "it sent an invalid message: install the same version of inquestd and "
                 "inquest-guardd");
         const auto* hello = std::get_if<wire::DefinitionChunkRequest>(&*report);
-        if (hello != nullptr && hello->uuid == wire::guard_hello.uuid)
+        if (hello == nullptr || hello->uuid != wire::guard_hello.uuid)
+            callbacks_.on_report(*report);
+        else if (hello->digest < wire::guard_version_min)
+            return disconnect("it is older than release 0.5: upgrade and restart inquest-guardd");
+        else
             protocol_ =
                 static_cast<std::uint8_t>(std::min(hello->digest, wire::guard_hello.digest));
-        else
-            callbacks_.on_report(*report);
     }
 }
 
 void GuardSocket::send(const wire::GuardOrder& order) {
     if (line_ == nullptr) return;
-    write([&](const auto& send) { outbox_.add(wire::encode(order, protocol_), protocol_, send); });
+    write([&](const auto& send) { outbox_.add(wire::encode(order, protocol_), send); });
 }
 
 void GuardSocket::write(const std::function<void(const wire::GuardOutbox::Send&)>& work) {

@@ -40,7 +40,6 @@ class GuardSocket {
     void receive();
     void send(const wire::GuardOrder& order);
     bool has_guard() const { return line_ != nullptr; }
-    std::uint8_t protocol() const { return protocol_; }
 
  private:
     using Line = std::shared_ptr<boost::asio::posix::stream_descriptor>;
@@ -55,7 +54,7 @@ class GuardSocket {
     Callbacks callbacks_;
     service::Acceptor acceptor_;
     Line line_;
-    std::uint8_t protocol_ = 0;  ///< the version that the guard reads
+    std::uint8_t protocol_ = wire::guard_version_min;  ///< the version that the guard reads
     wire::Bytes buffer_;
     wire::GuardInbox inbox_;
     wire::GuardOutbox outbox_;

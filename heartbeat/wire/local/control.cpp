@@ -280,8 +280,4 @@ std::optional<ErrorReply> parse_error_reply(std::string_view text) {
     return reply;
 }
 
-bool is_unknown_verb(const ErrorMessage& complaint) {
-    return complaint.why.starts_with(unknown_verb);
-}
-
 }  // namespace inquest::wire

@@ -167,9 +167,6 @@ std::string to_text(RequestId request);
 /// The request in `text`, or what is wrong with it. Never throws; bounded by request_bytes_max.
 tl::expected<Request, ErrorMessage> parse_request(std::string_view text);
 
-/// True if parse_request(), of this or an earlier release, has refused the verb.
-bool is_unknown_verb(const ErrorMessage& complaint);
-
 /// The request as JSON on one line; parse_request takes it back unchanged.
 std::string to_text(const Request& request);
 

@@ -63,7 +63,7 @@ enum class DestinationState : std::uint8_t {
 };
 inline constexpr std::size_t destination_states = 4;
 
-/// The parameters of a VmGoal::leave. The defaults are those of version 0.3.
+/// The parameters of a VmGoal::leave.
 struct MoveParameters {
     VmMove request{};
     DestinationState destination = DestinationState::ready;
@@ -71,9 +71,7 @@ struct MoveParameters {
     /// Of the destination's newest report, when the DesiredState's lease was read.
     Duration report_age{};
     Duration timeout = std::chrono::hours(24);  ///< of one migration
-    bool can_report_failure = false;  ///< the ledger accepts the owner's report of a failed move
-    bool can_share = false;           ///< the ledger and the destination's guard know co-owners
-    MigrationPaths paths{};           ///< to the destination, the best first
+    MigrationPaths paths{};                     ///< to the destination, the best first
     /// The guest would be worse off on the unfit destination, so a running migration ends too.
     bool must_abort = false;
 
@@ -186,21 +184,17 @@ struct DesiredState {  // NOLINT(clang-analyzer-optin.performance.Padding): a pr
     std::uint32_t failures_acked = 0;  ///< the highest VmFailureReport::number that inquestd has
                                        ///< handled since this guard connected
     std::vector<DesiredVm> vms;        ///< every guarded VM of the cluster, ascending by uuid
-    bool syncs_definitions = false;    ///< the cluster's level accepts a DefinitionProposal
     DiskReport disk_report{};          ///< questions and answers of the other nodes' guards
     /// The guests of another node need this node's vote or storage until they can shut down.
     bool vote_needed = false;
-    std::vector<std::string> off{};              ///< the nodes that are proven off, or self-fenced
-    std::uint16_t disks_max = inline_disks_max;  ///< of one VM, at the cluster's level
+    std::vector<std::string> off{};  ///< the nodes that are proven off, or self-fenced
     std::vector<Unguarding> unguardings{};
-    /// Of one VM, at the cluster's level.
-    std::uint32_t definition_bytes_max = limits_at(2).definition_bytes_of_vm;
     std::vector<MigrationPeer> peers{};  ///< those whose hypervisors are ready
     Duration storage_timeout = RecoveryPolicy{}.storage_timeout;
     bool is_armed = false;  ///< false: the guard only reports a guest that fails its health check
-    bool is_in_maintenance = false;  ///< from line level 3 on
-    std::string announcement{};      ///< for a person: why VMs go down
-    bool is_undecided = false;  ///< this machine shuts down, and may yet announce that VMs go down
+    bool is_in_maintenance = false;
+    std::string announcement{};  ///< for a person: why VMs go down
+    bool is_undecided = false;   ///< this machine shuts down, and may yet announce that VMs go down
     /// The guard may hand back unguarded VMs without a lease: this node's ledger is current, and no
     /// guest runs here that only its mark ties to the watchdog.
     bool may_unmark = false;

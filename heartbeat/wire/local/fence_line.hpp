@@ -145,7 +145,7 @@ constexpr std::string_view word(CephAction action) {
 }
 
 /// Shortens Ceph's recovery from the loss of the node. It proves nothing, and runs beside the
-/// device's other jobs. The inquest-fenced of 0.3 closes the connection on which it arrives.
+/// device's other jobs.
 struct FenceCephAction {
     AgentJobId id;
     AgentCall call;

@@ -1,5 +1,5 @@
-// The byte layout of each message of guard_line.hpp, at each level of the line. Private to this
-// module. A new field goes at the end, behind a test of the level.
+// The byte layout of each message of guard_line.hpp, in each version. Private to this module.
+// pack.level() is the version. A new field goes at the end, behind a test of it.
 #pragma once
 
 #include "heartbeat/core/cluster/cluster_terms.hpp"
@@ -18,7 +18,7 @@
 
 namespace inquest::wire {
 
-// The first byte of each message at level 0 (variants.hpp). At level 3 it wraps around to 0.
+// The first byte of each message in version 0 (variants.hpp). In version 3 it wraps around to 0.
 inline constexpr std::uint8_t first_guard_tag = 0xd0;
 constexpr std::uint8_t tag_of(const DesiredState*) { return first_guard_tag; }
 constexpr std::uint8_t tag_of(const DefinitionPiece*) { return first_guard_tag + 1; }
@@ -30,30 +30,17 @@ constexpr std::uint8_t tag_of(const Preflight*) { return first_guard_tag + 6; }
 constexpr std::uint8_t tag_of(const DefinitionProposal*) { return first_guard_tag + 7; }
 constexpr std::uint8_t tag_of(const LeaseUpdate*) { return first_guard_tag + 8; }
 
-inline constexpr std::size_t failure_kinds_of_level_0 = 2;
-
-constexpr std::size_t failure_bytes_max(std::uint8_t level) {
-    return level < 1 ? guard_why_bytes_max : vm_failure_why_bytes_max;
+/// A limit or a feature that no longer varies. The guard of 0.5 still reads it, so it is written
+/// until 0.7. The reader ignores it.
+template <typename Pack, typename Number>
+void constant(Pack& pack, Number value) {
+    pack.number(value);
 }
-
-constexpr std::size_t line_disks_max(std::uint8_t level) {
-    return level < 2 ? inline_disks_max : written_disks_max;
-}
-
-/// Levels 0 and 1 of the line have the limits of the cluster's level 2.
-constexpr ClusterLimits limits_of_line(std::uint8_t level) {
-    return limits_at(level < 2 ? 2 : supported_level);
-}
+inline constexpr std::uint8_t always_true = 1;
 
 template <typename Pack>
 void vm_name_field(Pack& pack, typename Pack::template Of<std::string>& name) {
-    pack.text(name, limits_of_line(pack.level()).vm_name_bytes);
-}
-
-template <typename Pack>
-void whole_definition(Pack& pack, typename Pack::template Of<std::string>& text) {
-    const std::size_t most = limits_of_line(pack.level()).definition_bytes_of_vm;
-    pack.level() >= 2 ? pack.huge_text(text, most) : pack.long_text(text, most);
+    pack.text(name, vm_name_bytes_max);
 }
 
 template <typename Vm>
@@ -75,14 +62,13 @@ void fields(Pack& pack, typename Pack::template Of<LeaseUpdate>& lease) {
     instant(pack, lease.read.now);
     pack.length(lease.read.raw);
     pack.length(lease.left);
-    if (pack.level() >= 2) pack.word(lease.is_enforced, truth_values);
+    pack.word(lease.is_enforced, truth_values);
     pack.must(lease.read.now >= Instant() && lease.read.raw >= Duration::zero());
     pack.must(lease.left >= Duration::zero() && lease.left <= lease_left_max);
 }
 
 template <typename Pack>
 void fields(Pack& pack, typename Pack::template Of<MigrationPaths>& paths) {
-    if (pack.level() < 3) return;
     pack.list(paths, paths_max, [&](auto& path) {
         pack.text(path.name, name_bytes_max);
         pack.text(path.address, address_bytes_max);
@@ -103,11 +89,11 @@ void fields(Pack& pack, typename Pack::template Of<MoveParameters>& move) {
     pack.word(move.request.is_drain, truth_values);
     pack.length(move.report_age);
     pack.length(move.timeout);
-    pack.word(move.can_report_failure, truth_values);
-    pack.word(move.can_share, truth_values);
+    constant(pack, always_true);  // the ledger accepts the report of a failed move
+    constant(pack, always_true);  // the ledger knows co-owners
     pack.word(move.request.is_external, truth_values);
     fields(pack, move.paths);
-    if (pack.level() >= 3) pack.word(move.must_abort, truth_values);
+    pack.word(move.must_abort, truth_values);
     for (const Duration length : {move.report_age, move.timeout})
         pack.must(length >= Duration::zero() && length <= migration_timeout_max);
 }
@@ -124,16 +110,14 @@ void fields(Pack& pack, typename Pack::template Of<DesiredVm>& vm) {
     pack.number(vm.digest);
     pack.text(vm.to, address_bytes_max);
     pack.number(vm.ownership_index);
-    if (pack.level() < 1) return;
     pack.word(vm.drift, vm_drifts(pack.level() < 4 ? 4 : 5));
-    disks(pack, vm.disks, line_disks_max(pack.level()));
+    disks(pack, vm.disks, written_disks_max);
     if (pack.level() >= 4) evidence(pack, vm.evidence);
     if (pack.level() >= 4) pack.text(vm.last_node, name_bytes_max);
     pack.text(vm.to_node, name_bytes_max);
     pack.length(vm.shutdown_timeout);
     pack.must(vm.shutdown_timeout >= Duration::zero() &&
               vm.shutdown_timeout <= shutdown_timeout_max);
-    if (pack.level() < 2) return;
     if (vm.goal == VmGoal::leave) fields(pack, vm.move);
     pack.word(vm.migrated_in, migrated_in_states);
     pack.word(vm.is_allowed, truth_values);
@@ -146,10 +130,9 @@ void fields(Pack& pack, typename Pack::template Of<DesiredVm>& vm) {
     pack.word(vm.lacks_uplink, truth_values);
     pack.word(vm.is_disk_doubted, truth_values);
     pack.word(vm.sharing, sharing_stages);
-    if (pack.level() >= 3) pack.text(vm.next_node, name_bytes_max);
-    if (pack.level() >= 3) pack.text(vm.health_excuse, guard_why_bytes_max);
-    if (pack.level() >= 3) pack.text(vm.start_obstacle, vm_failure_why_bytes_max);
-    if (pack.level() < 3) return;
+    pack.text(vm.next_node, name_bytes_max);
+    pack.text(vm.health_excuse, guard_why_bytes_max);
+    pack.text(vm.start_obstacle, vm_failure_why_bytes_max);
     pack.word(vm.goes_down, truth_values);
     pack.word(vm.is_departing, truth_values);
     pack.number(vm.start_order);
@@ -159,7 +142,7 @@ void fields(Pack& pack, typename Pack::template Of<DesiredVm>& vm) {
     pack.word(vm.has_memory, truth_values);
     pack.word(vm.is_claimed, truth_values);
     pack.word(vm.was_stopped, truth_values);
-    if (pack.level() >= 4) pack.number(vm.disks_chosen_at);
+    pack.number(vm.disks_chosen_at);
 }
 
 template <typename Pack>
@@ -172,21 +155,19 @@ void fields(Pack& pack, typename Pack::template Of<DesiredState>& desired) {
     pack.number(desired.failures_acked);
     pack.list(desired.vms, guarded_vms_max, [&](auto& vm) { fields(pack, vm); });
     pack.must(ascend_by_uuid(desired.vms));
-    if (pack.level() < 1) return;
-    pack.word(desired.syncs_definitions, truth_values);
+    constant(pack, always_true);  // the ledger accepts a DefinitionProposal
     fields(pack, desired.disk_report);
     pack.word(desired.vote_needed, truth_values);
     pack.list(desired.off, members_max, [&](auto& name) { pack.text(name, name_bytes_max); });
-    if (pack.level() < 2) return;
-    pack.number(desired.disks_max);
+    constant(pack, std::uint16_t{written_disks_max});
     pack.list(desired.unguardings, unguardings_max, [&](auto& vm) {
         pack.fixed(vm.uuid);
         pack.number(vm.index);
         vm_name_field(pack, vm.name);
         pack.text(vm.keep_node, name_bytes_max);
-        whole_definition(pack, vm.definition);
+        pack.huge_text(vm.definition, definition_bytes_max);
     });
-    pack.number(desired.definition_bytes_max);
+    constant(pack, std::uint32_t{definition_bytes_max});
     pack.list(desired.peers, members_max, [&](auto& peer) {
         pack.text(peer.node, name_bytes_max);
         pack.text(peer.address, address_bytes_max);
@@ -196,7 +177,6 @@ void fields(Pack& pack, typename Pack::template Of<DesiredState>& desired) {
     pack.must(desired.storage_timeout >= storage_timeout_min &&
               desired.storage_timeout <= storage_timeout_max);
     pack.word(desired.is_armed, truth_values);
-    if (pack.level() < 3) return;
     pack.text(desired.announcement, guard_why_bytes_max);
     pack.word(desired.is_undecided, truth_values);
     pack.word(desired.may_unmark, truth_values);
@@ -235,11 +215,9 @@ void fields(Pack& pack, typename Pack::template Of<VmFailureReport>& failure) {
     pack.number(failure.number);
     pack.fixed(failure.uuid);
     pack.number(failure.epoch);
-    pack.word(failure.what, pack.level() < 1
-                                ? failure_kinds_of_level_0
-                                : vm_failure_kinds(pack.level() < 2 ? 2 : supported_level));
+    pack.word(failure.what, vm_failure_kinds(supported_level));
     pack.number(failure.wall_seconds);
-    pack.text(failure.why, failure_bytes_max(pack.level()));
+    pack.text(failure.why, vm_failure_why_bytes_max);
 }
 
 template <typename Pack>
@@ -279,20 +257,29 @@ void fields(Pack& pack, typename Pack::template Of<Quorum>& quorum) {
 }
 
 template <typename Pack>
+void status_fields(Pack& pack, typename Pack::template Of<VmStatus>& vm) {
+    if (pack.level() != guard_opening_version) return fields(pack, vm);
+    pack.fixed(vm.uuid);
+    pack.number(vm.epoch);
+    pack.word(vm.state, vm_states);
+    pack.text(vm.why, guard_why_bytes_max);
+    pack.text(vm.storage, guard_storage_bytes_max);
+}
+
+template <typename Pack>
 void fields(Pack& pack, typename Pack::template Of<GuardStatus>& status) {
     pack.word(status.guests, word_count<RunningVms>());
     pack.text(status.error, guard_why_bytes_max);
     pack.number(status.memory.total_mib);
     pack.number(status.memory.available_mib);
     pack.number(status.vcpus);
-    pack.list(status.vms, guarded_vms_max, [&](auto& vm) { fields(pack, vm); });
+    pack.list(status.vms, guarded_vms_max, [&](auto& vm) { status_fields(pack, vm); });
     pack.list(status.failures, reported_failures_max,
               [&](auto& failure) { fields(pack, failure); });
     pack.must(ascend_by_uuid(status.vms));
-    if (pack.level() < 1) return;
+    if (pack.level() == guard_opening_version) return;
     fields(pack, status.disk_report);
     pack.word(status.shuts_down, truth_values);
-    if (pack.level() < 2) return;
     pack.list(status.unguards_done, unguardings_max, [&](auto& index) { pack.number(index); });
     pack.word(status.is_enrolling, truth_values);
     memory_details(pack, status.memory);
@@ -316,13 +303,11 @@ void fields(Pack& pack, typename Pack::template Of<GuardStatus>& status) {
         pack.number(report.move);
         pack.text(report.task, vm_failure_why_bytes_max);
     });
-    if (pack.level() < 3) return;
     pack.word(status.error_kind, word_count<HostError>());
     pack.word(status.powers_off, truth_values);
     pack.word(status.is_counting, truth_values);
     pack.word(status.owes_unguarded_stops, truth_values);
-    if (pack.level() >= 3)
-        pack.list(status.quorums, quorum_items_max, [&](auto& quorum) { fields(pack, quorum); });
+    pack.list(status.quorums, quorum_items_max, [&](auto& quorum) { fields(pack, quorum); });
     pack.list(status.startups, guarded_vms_max, [&](auto& one) { fields(pack, one); });
     pack.list(status.unreadable, guarded_vms_max, [&](auto& fault) { fields(pack, fault); });
     for (auto* wait : {&status.corosync_wait.current, &status.corosync_wait.offered}) {
@@ -357,11 +342,11 @@ void fields(Pack& pack, typename Pack::template Of<VmLookupResult>& found) {
     pack.must(found.definition_bytes <= definition_bytes_max &&
               found.offset <= found.definition_bytes &&
               found.definition.size() <= found.definition_bytes - found.offset);
-    if (pack.level() < 1) return;
-    disks(pack, found.disks, line_disks_max(pack.level()));
+    if (pack.level() == guard_opening_version) return;
+    disks(pack, found.disks, written_disks_max);
     pack.list(found.notes, domain_problems_max,
               [&](auto& note) { pack.text(note, domain_problem_bytes_max); });
-    if (pack.level() >= 3) pack.word(found.is_too_long, truth_values);
+    pack.word(found.is_too_long, truth_values);
     if (pack.level() >= 4) evidence(pack, found.evidence);
 }
 
@@ -370,16 +355,15 @@ void fields(Pack& pack, typename Pack::template Of<VmFault>& fault) {
     pack.word(fault.what, vm_faults);
     pack.text(fault.about, vm_fault_bytes_max);
     pack.fixed(fault.vm);
-    if (pack.level() >= 3) pack.text(fault.remedy, vm_fault_bytes_max);
+    if (pack.level() != guard_opening_version) pack.text(fault.remedy, vm_fault_bytes_max);
 }
 
 template <typename Pack>
 void fields(Pack& pack, typename Pack::template Of<Preflight>& preflight) {
     pack.list(preflight.faults, reported_faults_max, [&](auto& fault) { fields(pack, fault); });
-    if (pack.level() < 1) return;
+    if (pack.level() == guard_opening_version) return;
     pack.list(preflight.storages, reported_storages_max,
               [&](auto& name) { pack.text(name, storage_name_bytes_max); });
-    if (pack.level() < 2) return;
     pack.list(preflight.huge_pages, guarded_vms_max, [&](auto& use) {
         pack.fixed(use.vm);
         pack.number(use.page_kib);
@@ -399,9 +383,9 @@ void fields(Pack& pack, typename Pack::template Of<Preflight>& preflight) {
         pack.fixed(link.vm);
         pack.text(link.name, link_name_bytes_max);
         pack.number(link.vlan);
-        if (pack.level() >= 3) pack.word(link.are_all_listed, truth_values);
+        pack.word(link.are_all_listed, truth_values);
     });
-    if (pack.level() >= 3) pack.text(preflight.corosync_address, vm_fault_bytes_max);
+    pack.text(preflight.corosync_address, vm_fault_bytes_max);
 }
 
 template <typename Pack>
@@ -411,11 +395,11 @@ void fields(Pack& pack, typename Pack::template Of<DefinitionProposal>& proposal
     pack.number(proposal.digest);
     pack.word(proposal.drift, vm_drifts(4));  // only inquestd says `unwatched`
     pack.text(proposal.about, drift_bytes_max);
-    whole_definition(pack, proposal.definition);
+    pack.huge_text(proposal.definition, definition_bytes_max);
     pack.number(proposal.memory_mib);
     pack.number(proposal.vcpus);
-    disks(pack, proposal.disks, line_disks_max(pack.level()));
-    if (pack.level() >= 2) vm_name_field(pack, proposal.name);
+    disks(pack, proposal.disks, written_disks_max);
+    vm_name_field(pack, proposal.name);
     if (pack.level() >= 4) evidence(pack, proposal.evidence);
 }
 

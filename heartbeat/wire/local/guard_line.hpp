@@ -15,10 +15,9 @@
 // No message is a command. Each side repeats its whole state, so a message may be lost, late or
 // duplicated.
 //
-// An upgrade restarts the two programs at different times, so the protocol has versions of its own
-// (the parameter `level`, which is not the cluster level). The guard opens with guard_hello,
-// inquestd writes at the highest version that both read, and the guard answers in the version that
-// it receives. Version 0.1 sends no hello and ignores one.
+// An upgrade restarts the two programs at different times, so the protocol has versions of its own.
+// The guard opens with guard_hello, inquestd writes in the highest version that both read, and the
+// guard answers in the version that it receives. Until then both write guard_version_min.
 #pragma once
 
 #include "heartbeat/wire/bytes/packing.hpp"
@@ -35,7 +34,11 @@
 
 namespace inquest::wire {
 
-inline constexpr std::uint8_t guard_line_level = 4;
+inline constexpr std::uint8_t guard_version = 4;
+inline constexpr std::uint8_t guard_version_min = 3;  ///< that of release 0.5
+/// The programs of 0.5 write this short form until they have heard from each other: the guard its
+/// reports, inquestd at most a VmLookupRequest. It is only read, and goes with release 0.7.
+inline constexpr std::uint8_t guard_opening_version = 0;
 /// A message longer than this is refused unread.
 inline constexpr std::size_t guard_message_bytes_max = std::size_t{8} * 1024 * 1024;
 /// A file beside the socket. While it exists, no guarded VM runs or starts on this node. The guard
@@ -44,18 +47,18 @@ inline constexpr std::size_t guard_message_bytes_max = std::size_t{8} * 1024 * 1
 inline constexpr const char* guard_idle_file = "guard.idle";
 
 /// Names no VM; `digest` is the newest protocol version that the guard reads.
-inline constexpr DefinitionChunkRequest guard_hello{.digest = guard_line_level};
+inline constexpr DefinitionChunkRequest guard_hello{.digest = guard_version};
 
 using GuardOrder = std::variant<DesiredState, DefinitionPiece, VmLookupRequest, LeaseUpdate>;
 using GuardReport = std::variant<GuardStatus, DefinitionChunkRequest, VmLookupResult, Preflight,
                                  DefinitionProposal>;
 
 /// Texts for people become one line and are cut to their limits; the caller keeps all other fields
-/// within theirs. A lower level omits the fields that it lacks; level 0 has no DefinitionProposal.
-Bytes encode(const GuardOrder& order, std::uint8_t level = guard_line_level);
-Bytes encode(const GuardReport& report, std::uint8_t level = guard_line_level);
-/// The level at which a message was written.
-std::uint8_t guard_level_of(std::span<const std::byte> bytes);
+/// within theirs. An older version omits the fields that it lacks.
+Bytes encode(const GuardOrder& order, std::uint8_t version = guard_version);
+Bytes encode(const GuardReport& report, std::uint8_t version = guard_version);
+/// The version in which a message was written; nullopt if this program does not read it.
+std::optional<std::uint8_t> guard_version_of(std::span<const std::byte> bytes);
 
 /// Returns nullopt for a malformed message.
 std::optional<GuardOrder> decode_guard_order(std::span<const std::byte> bytes);

@@ -13,7 +13,7 @@ constexpr std::size_t guard_part_head_bytes = 9;
 
 Bytes guard_part_of(std::span<const std::byte> message, std::size_t offset) {
     Bytes packet;
-    Writer writer(packet, guard_line_level);
+    Writer writer(packet, guard_version);
     writer.number(guard_part_tag);
     writer.number(static_cast<std::uint32_t>(message.size()));
     writer.number(static_cast<std::uint32_t>(offset));
@@ -25,8 +25,8 @@ Bytes guard_part_of(std::span<const std::byte> message, std::size_t offset) {
 
 }  // namespace
 
-void GuardOutbox::add(Bytes message, std::uint8_t level, const Send& send) {
-    const bool is_whole = level < 2 || message.size() <= guard_part_bytes_max;
+void GuardOutbox::add(Bytes message, const Send& send) {
+    const bool is_whole = message.size() <= guard_part_bytes_max;
     flush(send);
     if (is_whole && packets_.empty()) return void(send(message));
     if (bytes_ > guard_message_bytes_max) return;

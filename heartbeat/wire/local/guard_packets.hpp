@@ -1,8 +1,8 @@
 // Splits the messages of guard_line.hpp into packets, and joins them again. The caller keeps one
 // outbox and one inbox for each connection, and calls flush() when the socket is writable.
 //
-// A message is one packet. From line level 2 on a long one travels in parts, because the kernel
-// allocates each packet at once and refuses one that exceeds the send buffer:
+// A message is one packet. A long one travels in parts, because the kernel allocates each packet at
+// once and refuses one that exceeds the send buffer:
 //
 //   0xcf, the length of the message (4 bytes), the offset of this part (4), the part
 #pragma once
@@ -18,7 +18,7 @@
 
 namespace inquest::wire {
 
-/// The longest message of levels 0 and 1.
+/// The longest message in guard_opening_version, which has no parts.
 inline constexpr std::size_t guard_packet_bytes_max = std::size_t{768} * 1024;
 inline constexpr std::size_t guard_part_bytes_max = std::size_t{64} * 1024;
 
@@ -29,7 +29,7 @@ class GuardOutbox {
 
     /// Messages keep their order. A short one is lost if the socket is full, unless it waits behind
     /// a long one. Any message is lost while too many wait.
-    void add(Bytes message, std::uint8_t level, const Send& send);
+    void add(Bytes message, const Send& send);
     /// For when the socket has room again.
     void flush(const Send& send);
     bool is_empty() const { return packets_.empty(); }

@@ -35,9 +35,6 @@ struct VmFailureReport {
     friend bool operator==(const VmFailureReport&, const VmFailureReport&) = default;
 };
 
-/// Gives the report a kind that version 0.3 knows. False: that version has none for it.
-bool fit_to_level_2(VmFailureReport& failure);
-
 /// How a move of this node's VM ended. Repeated while the DesiredState names that ownership.
 struct MoveEnd {
     VmUuid uuid{};
@@ -135,9 +132,9 @@ struct GuardStatus {  // NOLINT(clang-analyzer-optin.performance.Padding): one f
     /// As `disk_faults`, for the VMs that have not begun on this node. They call for no recovery,
     /// and count as `failed` after a few seconds.
     std::vector<DiskFault> unreadable{};
-    /// The guard counts them while `readable` has a VM, or with `powers_off`. From line level 3 on.
+    /// The guard counts them while `readable` has a VM, or with `powers_off`.
     std::vector<Quorum> quorums{};
-    /// Of the guarded VMs that the platform has on this node. From line level 3 on.
+    /// Of the guarded VMs that the platform has on this node.
     std::vector<VmStartupChanged> startups{};
     bool powers_off = false;   ///< with `shuts_down`: it is no reboot
     bool is_counting = false;  ///< `quorums` has no recent count yet

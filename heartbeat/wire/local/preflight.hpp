@@ -39,15 +39,14 @@ struct VmFault {
         own_path,            ///< one of its directories or logs is local to this node
         no_firmware_state,   ///< its NVRAM or TPM state does not reach this node
         unfit,               ///< `about` is a whole finding, which has a `remedy`
-        // From line level 2 on. Unless noted, `about` is as for `unfit`.
+        // Unless noted, `about` of the rest is as for `unfit`.
         unusable,       ///< like `unfit`, and a start here would fail
         no_answer,      ///< a disk or the hypervisor hangs or fails when it is examined
         backing_off,    ///< a start has just failed here for a missing thing
         needs_restart,  ///< it runs here and cannot migrate live; `about` is the reason alone
-        // From line level 3 on. All are like `unfit`.
-        uncovered,   ///< no storage cut frees it; that matters only if a device cuts storage
-        full_pool,   ///< a Ceph pool of its disks is full
-        start_only,  ///< a start here would fail, but a live migration would not
+        uncovered,      ///< no storage cut frees it; that matters only if a device cuts storage
+        full_pool,      ///< a Ceph pool of its disks is full
+        start_only,     ///< a start here would fail, but a live migration would not
     };
     What what = What::no_network;
     std::string about;  ///< cut to vm_fault_bytes_max
@@ -57,13 +56,9 @@ struct VmFault {
     friend auto operator<=>(const VmFault&, const VmFault&) = default;
 };
 inline constexpr std::size_t vm_faults = 28;
-inline constexpr std::size_t vm_faults_of_level_2 = 25;
-inline constexpr std::size_t vm_faults_of_level_1 = 21;
-inline constexpr std::size_t vm_faults_of_level_0 = 14;
 inline constexpr std::size_t reported_storages_max = 512;
 inline constexpr std::size_t storage_name_bytes_max = 127;
 inline constexpr std::size_t reported_faults_max = 4096;
-inline constexpr std::size_t reported_faults_at_level_1 = 128;
 inline constexpr std::size_t vm_fault_bytes_max = 200;
 
 /// A VM whose memory lies on huge pages.
@@ -100,7 +95,7 @@ struct GuestLink {
     VmUuid vm{};
     std::string name;        ///< of the interface
     std::uint16_t vlan = 0;  ///< the tag that the bridge adds; 0: none
-    /// The VM has no card beside its links, such as one with NAT. From line level 3 on.
+    /// The VM has no card beside its links, such as one with NAT.
     bool are_all_listed = false;
 
     friend auto operator<=>(const GuestLink&, const GuestLink&) = default;
@@ -126,7 +121,7 @@ struct Preflight {
     std::vector<PeerConnection> connections{};
     std::vector<LockWait> lock_waits{};
     std::vector<GuestLink> links{};
-    /// This node's address in corosync, if that has only one link. From line level 3 on.
+    /// This node's address in corosync, if that has only one link.
     std::string corosync_address{};
     /// An examination hands this to the guard's rules. It is not sent to inquestd.
     std::vector<VmEvidence> evidence{};

@@ -10,7 +10,7 @@
 
 namespace inquest::wire {
 
-/// Releases before 0.3 read no pieces, and their limits kept all replies below this.
+/// A longer reply travels in pieces.
 inline constexpr std::size_t whole_reply_bytes_max = std::size_t{2} * 1024 * 1024;
 /// inquestd sends no longer reply.
 inline constexpr std::size_t reply_bytes_max = std::size_t{48} * 1024 * 1024;

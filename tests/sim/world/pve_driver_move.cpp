@@ -61,29 +61,25 @@ void PveDriver::depart(Move& move) {
         return;
     }
     proxmox::Departure departure{move.desired.epoch, move.desired.to_node};
-    if (move.desired.move.can_share) departure.shared_by.emplace();
-    if (is_users)
-        departure.shared_by = {TaskRecord::Kind::by_user, "the task qmigrate of root@pam"};
+    if (is_users) departure.task = {TaskRecord::Kind::by_user, "the task qmigrate of root@pam"};
     if (const auto error = proxmox::begin_departure(guest_, departure))
         return fail(move, error->cause, error->message);
     become(move, is_users ? Move::Stage::follows : Move::Stage::awaits_offer);
 }
 
-/// Without co-owners the guard lets qm take the guest for a paused one.
 void PveDriver::await_offer(Move& move) {
     const proxmox::Duty duty = guest_.duty();
     if (duty.vm == nullptr || !is_wanted(move))
         return fail(move, FailedMove::Cause::cancelled, "the migration was aborted");
-    const bool is_shared = move.desired.move.can_share;
-    if (is_shared && duty.vm->sharing != wire::Sharing::shared) {
+    if (duty.vm->sharing != wire::Sharing::shared) {
         if (host_.now - move.since >= proxmox::offer_takes_max)
             fail(move, FailedMove::Cause::cancelled, "the cluster has not agreed on its hand-over");
         return;
     }
     const wire::MigrationPaths paths = wire::allowed_paths(duty.vm->move.paths, duty.vm->to);
     if (paths.empty()) return fail(move, FailedMove::Cause::needs_restart, wire::no_migration_path);
-    const std::string error = guest_.begin_migration(
-        {.target = duty.vm->to_node, .address = paths.front().address, .resumes_guest = is_shared});
+    const std::string error =
+        guest_.begin_migration({.target = duty.vm->to_node, .address = paths.front().address});
     if (!error.empty()) return fail(move, FailedMove::Cause::error, error);
     become(move, Move::Stage::follows);
 }
@@ -91,15 +87,13 @@ void PveDriver::await_offer(Move& move) {
 void PveDriver::follow(Move& move) {
     const PveMigration& task = guest_.migration();
     if (proxmox::has_file_left(guest_)) {
-        if (task.resumes_guest && guest_.has_qemu() && guest_.has_migration_task() &&
+        if (guest_.has_qemu() && guest_.has_migration_task() &&
             host_.now - task.since < proxmox::switchover_takes_max)
             return;
         if (proxmox::complete_departure(guest_)) return become(move, Move::Stage::ends);
     }
     const proxmox::Duty duty = guest_.duty();
     if (duty.vm == nullptr || !is_wanted(move)) return become(move, Move::Stage::cancels);
-    if (!task.resumes_guest && duty.vm->move.can_share)
-        guest_.write(proxmox::Flag::shared_departure, to_text(proxmox::TaskRecord{}));
     if (!guest_.has_migration_task()) return fail(move, FailedMove::Cause::error, task.error);
     if (!guest_.has_qemu())
         return fail(move, FailedMove::Cause::error, "its QEMU has ended during the migration");

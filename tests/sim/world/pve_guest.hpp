@@ -70,7 +70,6 @@ struct PveMigration {
 
     std::string target{};
     std::string address{};
-    bool resumes_guest = true;  ///< false: the guest was paused when qm looked
     Stage stage = Stage::over;
     Moment since{};    ///< in this stage
     Moment reached{};  ///< the target, last

@@ -130,8 +130,7 @@ std::optional<std::string> PveGuest::hand_file_over(const PveGuest* peer) {
         return "failed to move config to node";
     move_file(migration_.target);
     if (Hypervisor::Domain* copy = copy_at(peer)) copy->has_migrated = true;
-    return become(migration_.resumes_guest ? PveMigration::Stage::resumes
-                                           : PveMigration::Stage::stops_source);
+    return become(PveMigration::Stage::resumes);
 }
 
 /// As phase2_cleanup. Its `qm stop --migratedfrom` needs the file on the source, and the flock.

@@ -22,11 +22,9 @@ TEST_CASE("upgrade: the versions, and what the cluster cannot spare") {
           Error{"the other nodes have no quorum without this one"});
 }
 
-TEST_CASE("upgrade: a node of 0.1 does not wait for versions that it never reports") {
-    api::Status status = drawn::status(Json::parse(R"({"version":"0.1.0","coordinator":"n2",
+TEST_CASE("upgrade: a turn waits for the versions of the peers") {
+    api::Status status = drawn::status(Json::parse(R"({"version":"0.6.0","coordinator":"n2",
         "lease_remaining_ms":29928,"peers":[{"name":"n2","verdict":"alive"}]})"));
-    CHECK_FALSE(lacking_after_restart(status, status, {}));
-    status.version = "0.3.0";
     CHECK(lacking_after_restart(status, status, {}) == "the version of n2");
 }
 

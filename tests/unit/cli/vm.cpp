@@ -40,15 +40,6 @@ Json vm(const char* name, const char* state, const char* owner, const char* why 
 
 Json reply(std::initializer_list<Json> vms) { return {{"vms", Json::array_t(vms)}}; }
 
-std::string planned(const Json& vms, const char* node, const char* list,
-                    const std::set<std::string>& staying = {}) {
-    const Json plan = drain_by_fits(api::parse<api::Vms>(line(vms)).value(), node, staying);
-    std::string text;
-    for (const Move& move : moves_of(list_of(plan, list)))
-        text += move.vm + " " + move.from + ">" + move.to + ", ";
-    return text;
-}
-
 Screen wide() {
     Screen screen;
     screen.width = 120;
@@ -223,65 +214,6 @@ TEST_SUITE("cli vm") {
         CHECK(placement_warnings(web).find("--group ''") != std::string::npos);
     }
 
-    TEST_CASE("a node with an older inquestd hands one VM at a time to the roomiest node") {
-        Json all =
-            reply({vm("a", "running", "n1"), vm("b", "running", "n1"), vm("c", "running", "n1"),
-                   vm("d", "running", "n2"), vm("e", "stopped", "", "", "stopped")});
-        for (Json& one : all["vms"]) one["fits"] = Json::array({"n2", "n3"});
-        all["rooms"] = Json::parse(
-            R"([{"node":"n1","memory_free_mib":9999},{"node":"n2","memory_free_mib":3000},
-                {"node":"n3","memory_free_mib":4000}])");
-        all["vms"][2]["fits"] = Json::array({"n1"});
-        CHECK(planned(all, "n1", "drain") == "a n1>n3, c n1>, ");
-        CHECK(planned(all, "n3", "drain").empty());
-        all["vms"][0]["uuid"] = "stays";
-        CHECK(planned(all, "n1", "drain", {"stays"}) == "a n1>, b n1>n3, c n1>, ");
-    }
-
-    TEST_CASE("a move could power off a VM that is paused or may be, unless its node is fenced") {
-        const auto could = [](const Json& one, const api::Peer& owner, bool is_armed = true) {
-            api::Status status;
-            status.armed = is_armed;
-            status.peers = {owner};
-            const auto vms = api::parse<api::Vms>(line(reply({one}))).value();
-            return move_could_power_off(vms.vms.at(0), status);
-        };
-        const api::Peer alive{.name = "n2", .verdict = Verdict::alive};
-        const api::Peer silent{.name = "n2", .verdict = Verdict::lost};
-        api::Peer condemned = silent;
-        condemned.condemned.emplace();
-        api::Peer held = condemned;
-        held.condemned.emplace().held = true;
-        api::Peer spared = condemned;
-        spared.maintenance = true;
-        for (const char* state : {"paused", "starting", "unknown"}) {
-            CAPTURE(state);
-            CHECK(could(vm("a", state, "n2"), alive));
-            CHECK(could(vm("a", state, "n2"), silent));
-            CHECK(could(vm("a", state, "n2"), held));
-            CHECK(could(vm("a", state, "n2"), spared));
-            CHECK(could(vm("a", state, "n2"), condemned, false));
-            CHECK_FALSE(could(vm("a", state, "n2"), condemned));
-            CHECK_FALSE(could(vm("a", state, "n2", "", "stopped"), alive));
-        }
-        for (const char* state : {"running", "failed", "vetoed"})
-            CHECK_FALSE(could(vm("a", state, "n2"), alive));
-    }
-
-    TEST_CASE("a node that was worked on gets back what has made room, where it runs elsewhere") {
-        Json all = reply({vm("a", "running", "n2"), vm("b", "running", "n3"),
-                          vm("c", "running", "n2"), vm("d", "stopped", "", "", "stopped")});
-        for (Json& one : all["vms"]) {
-            one["home"] = "n1";
-            one["fits"] = Json::array({"n1", "n3"});
-        }
-        all["vms"][1]["fits"] = Json::array({"n2"});
-        all["vms"][2]["home"] = nullptr;
-        all["rooms"] = Json::parse(R"([{"node":"n1"},{"node":"n2"},{"node":"n3"}])");
-        CHECK(planned(all, "n1", "return") == "a n2>n1, b n3>, ");
-        CHECK(planned(all, "n2", "return").empty());
-    }
-
     TEST_CASE("the flags of a move") {
         const auto live = parse_command({"vm", "move", "Windows 10", "n2", "--live"});
         REQUIRE(live);
@@ -308,9 +240,8 @@ TEST_SUITE("cli vm") {
         };
         const Row rows[] = {
             {vm("a", "running", "n1"), R"({"moving_to":"n2"})", Stage::waiting},
-            {vm("a", "running", "n1"), "{}", Stage::waiting},  // an inquestd before 0.4
-            {vm("a", "running", "n1", "migrating to n2: 5 MiB"), R"({"moving_to":"n2"})",
-             Stage::migrating},
+            {vm("a", "running", "n1", "migrating to n2: 5 MiB"),
+             R"({"moving_to":"n2","reason":"migrating"})", Stage::migrating},
             {vm("a", "paused", ""), R"({"moving_to":null})", Stage::waiting},
             {vm("a", "paused", "n2"), "{}", Stage::paused},
             {vm("a", "running", "n2"), "{}", Stage::arrived},

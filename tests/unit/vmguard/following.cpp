@@ -72,10 +72,8 @@ struct Host {
             clock += 100ms;
             if (is_renewed) lease_ends = clock + 1min;
             duty.digest = wire::definition_digest(agreed, {});
-            wire::DesiredState all{.node = node,
-                                   .lease = {now().reading(), lease_ends - clock},
-                                   .vms = {duty},
-                                   .syncs_definitions = syncs_definitions};
+            wire::DesiredState all{
+                .node = node, .lease = {now().reading(), lease_ends - clock}, .vms = {duty}};
             all.level = level;
             all.condemned_nodes = condemned;
             all.off = off;
@@ -149,7 +147,6 @@ struct Host {
     std::optional<std::string> failing;  ///< a path whose stat fails
     int marks = 0;
     bool commits = true;
-    bool syncs_definitions = true;
     Level level;
     std::string node = "n1";
     bool is_listed = true;
@@ -610,18 +607,6 @@ TEST_CASE("following: an edit of a stopped VM counts unless another node has run
     CHECK(first_disk(host.agreed) == expected);
 }
 
-TEST_CASE("following: below level 1 a change is reported, and kept for starts on this node") {
-    Host host;
-    host.syncs_definitions = false;
-    host.seen.live = host.seen.defined = overlay;
-    host.pass(1s);
-    CHECK(host.remarks(Remark::not_agreed));
-    host.end();
-    host.pass(1s);
-    CHECK(first_disk(host.seen.live) == "/srv/top");
-    CHECK(host.marks == 0);
-}
-
 TEST_CASE("following: a second writer is reported, and keeps the VM from starting") {
     Host host;
     host.other.run_state = RunState::running;
@@ -701,8 +686,7 @@ TEST_CASE("offer: names what hinders a domain, and what other nodes would lack")
     };
     for (const Row& row : rows) {
         CAPTURE(row.devices);
-        const Enrollment enrollment{.candidate = {.name = "web", .definition = vm(row.devices)},
-                                    .allows_media = true};
+        const Enrollment enrollment{.candidate = {.name = "web", .definition = vm(row.devices)}};
         const wire::VmLookupResult answer =
             assess_enrollment(libvirt_xml(), enrollment, 0, identity_of);
         CHECK(says(answer.problems, row.problem));

@@ -29,9 +29,7 @@ GuardWorld source(bool is_external = false) {
     node.holds = true;
     node.done.clear();
     node.move = {.request = {.index = 9, .is_live_only = true, .is_external = is_external},
-                 .timeout = 5s,
-                 .can_report_failure = true,
-                 .can_share = true};
+                 .timeout = 5s};
     node.say(Goal::leave, 4, 1h);
     node.settle();
     REQUIRE(node.done == std::vector{VmAction::move});
@@ -113,8 +111,6 @@ TEST_CASE("hand-over: a guest that has arrived follows its policy on isolation")
 
 TEST_CASE("hand-over: a guest that a user stops on the co-owner stays off") {
     GuardWorld node = co_owner();
-    node.duty.disks_max = limits_at(3).disks_of_vm;
-    node.duty.definition_bytes_max = limits_at(3).definition_bytes_of_vm;
     node.run_state = RunState::running;
     node.wait(1s);
     node.run_state = RunState::off;

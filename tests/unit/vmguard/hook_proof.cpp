@@ -1,5 +1,4 @@
 // The guard on a node whose hypervisor may not ask the hook.
-#include "heartbeat/wire/bus/released_sentences.hpp"
 #include "tests/unit/vmguard/worlds.hpp"
 
 #include <doctest/doctest.h>
@@ -12,7 +11,7 @@ TEST_CASE("hook: a start waits for the test") {
     node.say(wire::VmGoal::run, 4);
     node.settle();
     CHECK_FALSE(node.was(VmAction::start));
-    CHECK(node.reconciler.status(node.now()).error == wire::hook_unproven);
+    CHECK(node.reconciler.status(node.now()).error == "the hook is not proven");
     node.hook = {};
     node.settle();
     CHECK(node.was(VmAction::start));

@@ -18,7 +18,7 @@ struct Source : GuardWorld {
         settle();
         done.clear();
         holds = true;
-        move = {.request = {.index = 9}, .timeout = 1min, .can_report_failure = true};
+        move = {.request = {.index = 9}, .timeout = 1min};
     }
     void leave() {
         say(Goal::leave, 4, 1h);

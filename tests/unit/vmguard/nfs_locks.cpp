@@ -1,7 +1,6 @@
 // The wait for a dead NFS client's lock: how the guard learns it, and what a VM does meanwhile.
 #include "vmguard/storage/nfs_locks.hpp"
 
-#include "heartbeat/wire/bus/released_sentences.hpp"
 #include "tests/unit/vmguard/tree.hpp"
 #include "tests/unit/vmguard/worlds.hpp"
 #include "vmguard/rules/lock_reason.hpp"
@@ -158,7 +157,7 @@ TEST_CASE("nfs: each reason fits a report") {
     for (const std::string& why : {lock_reason(59min, 0s), lock_reason(59min, 2h),
                                    lock_reason(wire::LockWait::until_boot, 1h)}) {
         CHECK(why.size() <= wire::guard_why_bytes_max);
-        CHECK(wire::vm_reason_of(why) == wire::VmReason::disk_locked);
+        CHECK(why.starts_with("its disk is locked"));
     }
 }
 

@@ -14,9 +14,7 @@ using Goal = wire::VmGoal;
 using What = VmFailure::What;
 
 struct Owner : GuardWorld {
-    explicit Owner(Level level = 3) {
-        duty.definition_bytes_max =
-            static_cast<std::uint32_t>(limits_at(level).definition_bytes_of_vm);
+    Owner() {
         say(Goal::run, 4, 1h);
         settle();
         done.clear();
@@ -67,13 +65,6 @@ TEST_CASE("no crash: a VM that a user of the hypervisor has stopped does not sta
     node.wait(2min);
     CHECK(node.reports() == std::vector{What::stopped});
     CHECK(node.done.empty());
-}
-
-TEST_CASE("no crash: until all nodes are upgraded, such a VM starts again as it used to") {
-    Owner node(2);
-    node.ends(End::stopped);
-    CHECK(node.reports() == std::vector{What::crashed});
-    CHECK(node.done == std::vector{VmAction::start});
 }
 
 TEST_CASE("no crash: a VM that is stopped during a drain is not released before the ledger knows") {

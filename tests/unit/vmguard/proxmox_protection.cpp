@@ -21,20 +21,17 @@ TEST_CASE("proxmox: a user's hook script is chained, and found again by the name
 }
 
 TEST_CASE("proxmox: unguarding takes back what guarding has set") {
-    CHECK(protecting_arguments({}, MayChain::yes) ==
-          Words{"--hookscript", our_hook_script, "--tags", "inquest"});
+    CHECK(protecting_arguments({}) == Words{"--hookscript", our_hook_script, "--tags", "inquest"});
     const Keys plain{{"hookscript", our_hook_script}, {"tags", "inquest"}};
-    CHECK(protecting_arguments(plain, MayChain::yes).empty());
+    CHECK(protecting_arguments(plain).empty());
     CHECK(restoring_arguments(plain, false) == Words{"--delete", "hookscript,tags"});
 
     const Keys own{{"hookscript", "nas:snippets/a"}, {"tags", "db, web"}, {"onboot", "1"}};
-    CHECK(protecting_arguments(own, MayChain::yes) == Words{"--onboot", "0", "--hookscript",
-                                                            "local:snippets/inquest+nas+a",
-                                                            "--tags", "db;web;inquest"});
-    CHECK(protecting_arguments(own, MayChain::no) ==
-          Words{"--onboot", "0", "--tags", "db;web;inquest"});
+    CHECK(protecting_arguments(own) == Words{"--onboot", "0", "--hookscript",
+                                             "local:snippets/inquest+nas+a", "--tags",
+                                             "db;web;inquest"});
     const Keys guarded{{"hookscript", "local:snippets/inquest+nas+a"}, {"tags", "db;inquest;web"}};
-    CHECK(protecting_arguments(guarded, MayChain::yes).empty());
+    CHECK(protecting_arguments(guarded).empty());
     CHECK(restoring_arguments(guarded, true) ==
           Words{"--onboot", "1", "--hookscript", "nas:snippets/a", "--tags", "db;web"});
     CHECK(restoring_arguments(own, true).empty());

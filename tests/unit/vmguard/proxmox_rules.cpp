@@ -36,10 +36,7 @@ struct FakeGuest final : LocalGuest {
     Instant now() const override { return time; }
     Duty duty() const override {
         const auto all = std::make_shared<const wire::DesiredState>(
-            wire::DesiredState{.node = "n1",
-                               .condemned = is_condemned,
-                               .vms = {wanted},
-                               .definition_bytes_max = limits_at(3).definition_bytes_of_vm});
+            wire::DesiredState{.node = "n1", .condemned = is_condemned, .vms = {wanted}});
         return {all, all->vms.data(), has_lease};
     }
     std::string text(Flag flag) const override {

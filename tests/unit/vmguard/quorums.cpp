@@ -1,5 +1,4 @@
 // The guard's count of the votes of corosync and Ceph.
-#include "heartbeat/wire/local/guard_line.hpp"
 #include "vmguard/proxmox/corosync_quorum.hpp"
 #include "vmguard/rules/quorum_census.hpp"
 
@@ -55,18 +54,6 @@ TEST_CASE("quorums: a count reaches inquestd, and expires while the next one han
     CHECK_FALSE(census.is_due(reader, start + 1min));
     CHECK(reported(14s) == counted);
     CHECK_FALSE(reported(15s).error.empty());
-}
-
-TEST_CASE("quorums: an older guard that reads a disk leaves them unknown") {
-    wire::GuardStatus status;
-    const auto at_level = [&](std::uint8_t level) {
-        const auto read = wire::decode_guard_report(wire::encode(wire::GuardReport(status), level));
-        return std::get<wire::GuardStatus>(read.value()).quorums;
-    };
-    CHECK(at_level(2).empty());
-    status.readable.emplace_back();
-    CHECK_FALSE(at_level(2).at(0).error.empty());
-    CHECK(at_level(3).empty());
 }
 
 }  // namespace inquest::vmguard::quorums_test

@@ -99,9 +99,7 @@ TEST_CASE("shutdown: a guest waits only 8 s for a move that cannot come") {
 TEST_CASE("shutdown: a guest is shut down only after each node has had its try") {
     Stopping node;
     node.duty.peers = {{"n2", "192.0.2.2"}, {"n3", "192.0.2.3"}};
-    node.move = {.request = {.index = 9},
-                 .destination = wire::DestinationState::unfit,
-                 .can_report_failure = true};
+    node.move = {.request = {.index = 9}, .destination = wire::DestinationState::unfit};
     node.move.timeout = 20s;
     node.report_for(25s, Goal::leave);
     CHECK(node.reconciler.status(node.now()).moves.size() == 1);
@@ -122,7 +120,6 @@ TEST_CASE("shutdown: a guest is shut down only after each node has had its try")
 TEST_CASE("shutdown: the last node gets a second try after a migration that has stalled") {
     Stopping node;
     node.duty.peers = {{"n3", "192.0.2.3"}};
-    node.move.can_report_failure = true;
     node.move.timeout = 2s;
     node.holds = true;
     const auto stall = [&] {
@@ -149,7 +146,7 @@ TEST_CASE("shutdown: the last node gets a second try after a migration that has 
 TEST_CASE("shutdown: a node that is unfit again and again gets tries until the time is over") {
     Stopping node;
     node.duty.peers = {{"n3", "192.0.2.3"}};
-    node.move = {.destination = wire::DestinationState::unfit, .can_report_failure = true};
+    node.move = {.destination = wire::DestinationState::unfit};
     node.move.timeout = 30s;
     for (int round = 0; round < 5; ++round) {
         CHECK(node.done.empty());

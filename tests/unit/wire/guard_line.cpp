@@ -186,6 +186,32 @@ TEST_CASE("whatever a hypervisor says, inquestd can read it") {
     CHECK(std::get<Preflight>(*unfit).faults.size() == reported_faults_max);
 }
 
+TEST_CASE("the line reads the versions of 0.5 and its own, and no other") {
+    GuardStatus status = presence_of(2, 1);
+    status.error_kind = HostError::slow_hypervisor;
+    status.vms[0].reason = VmReason::switchover;
+    const GuardReport report = status;
+    for (const std::uint8_t version : {guard_version_min, guard_version}) {
+        CHECK(decode_guard_report(encode(report, version)) == report);
+        CHECK(guard_version_of(encode(report, version)) == version);
+    }
+    for (const std::uint8_t version : std::vector<std::uint8_t>{1, 2, guard_version + 1}) {
+        CHECK_FALSE(decode_guard_report(encode(report, version)).has_value());
+        CHECK_FALSE(decode_guard_order(encode(GuardOrder(duty_of(1)), version)).has_value());
+    }
+}
+
+TEST_CASE("the opening of 0.5 has a status without codes, and no desired state") {
+    GuardStatus status = presence_of(2, 1);
+    status.error_kind = HostError::other;
+    CHECK(decode_guard_report(encode(GuardReport(status), guard_opening_version)) ==
+          GuardReport(status));
+    const GuardOrder lookup = VmLookupRequest{"web", 0};
+    CHECK(decode_guard_order(encode(lookup, guard_opening_version)) == lookup);
+    CHECK_FALSE(
+        decode_guard_order(encode(GuardOrder(duty_of(1)), guard_opening_version)).has_value());
+}
+
 TEST_CASE("a lease ends by whichever clock says so first") {
     const LeaseUpdate lease{{at(100s), 90s}, 5s};
     struct Row {

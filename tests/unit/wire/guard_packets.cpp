@@ -37,13 +37,13 @@ struct Socket {
 
 }  // namespace
 
-TEST_CASE("guard packets: earlier levels and short messages travel as they are") {
+TEST_CASE("guard packets: a short message travels as it is, or is lost") {
     Socket socket{.room = 2};
     GuardOutbox outbox;
-    const std::vector sent{message_of(guard_packet_bytes_max), message_of(guard_part_bytes_max)};
-    outbox.add(sent[0], 1, socket.send);
-    outbox.add(sent[1], 2, socket.send);
-    outbox.add(message_of(9), 2, socket.send);
+    const std::vector sent{message_of(1), message_of(guard_part_bytes_max)};
+    outbox.add(sent[0], socket.send);
+    outbox.add(sent[1], socket.send);
+    outbox.add(message_of(9), socket.send);
     CHECK(outbox.is_empty());
     CHECK((socket.packets == sent));
     CHECK((socket.messages() == sent));
@@ -54,8 +54,8 @@ TEST_CASE("guard packets: a long message waits for room, and keeps its place") {
     GuardOutbox outbox;
     const std::vector sent{message_of(guard_part_bytes_max * 5 + 1), message_of(20),
                            message_of(guard_message_bytes_max)};
-    for (const Bytes& message : sent) outbox.add(message, 2, socket.send);
-    outbox.add(message_of(30), 2, socket.send);
+    for (const Bytes& message : sent) outbox.add(message, socket.send);
+    outbox.add(message_of(30), socket.send);
     CHECK(socket.messages().empty());
     socket.room = 1000;
     outbox.flush(socket.send);
@@ -65,7 +65,7 @@ TEST_CASE("guard packets: a long message waits for room, and keeps its place") {
 
 TEST_CASE("guard packets: a part that does not fit gives no valid message") {
     Socket socket{.room = 3};
-    GuardOutbox().add(message_of(guard_part_bytes_max * 3), 2, socket.send);
+    GuardOutbox().add(message_of(guard_part_bytes_max * 3), socket.send);
     SUBCASE("a gap") { socket.packets.erase(socket.packets.begin() + 1); }
     SUBCASE("beyond its end") { socket.packets.back().push_back({}); }
     SUBCASE("too long") {

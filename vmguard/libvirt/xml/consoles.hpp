@@ -2,7 +2,7 @@
 //
 // Outside libvirt and the files of console_store.hpp a password is always masked: a fixed word that
 // has expired in 1970 takes its place. So the ledger knows that a console has a password, and
-// whoever starts the masked XML as it is, such as release 0.3, starts the console shut.
+// a start of the masked XML leaves the console locked.
 #pragma once
 
 #include <string>

@@ -1,6 +1,5 @@
 #include "vmguard/libvirt/xml/marking.hpp"
 
-#include "heartbeat/wire/bus/released_sentences.hpp"
 #include "vmguard/domain/disks.hpp"
 #include "vmguard/domain/xml_document.hpp"
 #include "vmguard/libvirt/xml/consoles.hpp"
@@ -87,8 +86,8 @@ void mark(pugi::xml_node domain) {
 }
 
 std::string too_long(std::size_t bytes) {
-    return fmt::format("{} the {} bytes that the ledger takes (it has {})",
-                       wire::definition_too_long, definition_bytes_max, bytes);
+    return fmt::format("its XML has more than the {} bytes that the ledger takes (it has {})",
+                       definition_bytes_max, bytes);
 }
 
 /// Why the text is no domain; nothing if it is one.

@@ -66,12 +66,11 @@ std::optional<std::string> chained_script(const std::string& hookscript) {
     return hook_with(script) == hookscript ? std::optional(script) : std::nullopt;
 }
 
-Words protecting_arguments(const Keys& settings, MayChain may_chain) {
+Words protecting_arguments(const Keys& settings) {
     Words words;
     if (is_on(settings, "onboot")) words = {"--onboot", "0"};
     const std::string script = value_of(settings, "hookscript");
-    const bool may_replace = script.empty() || may_chain == MayChain::yes;
-    if (const auto hook = hook_with(script); hook && may_replace && !chained_script(script))
+    if (const auto hook = hook_with(script); hook && !chained_script(script))
         words.insert(words.end(), {"--hookscript", *hook});
     if (Words tags = tags_of(settings); std::ranges::count(tags, our_tag) == 0) {
         tags.emplace_back(our_tag);

@@ -23,11 +23,8 @@ std::optional<std::string> hook_with(const std::string& script);
 /// The user's script in a value of hook_with(), or empty. Nothing: the value is not the guard's.
 std::optional<std::string> chained_script(const std::string& hookscript);
 
-/// A node of release 0.3 lacks a chained script, and could not start the VM.
-enum class MayChain : bool { no, yes };
-
 /// Both return the arguments for `qm set` or `pct set`; empty: nothing is to change.
-std::vector<std::string> protecting_arguments(const Keys& settings, MayChain may_chain);
+std::vector<std::string> protecting_arguments(const Keys& settings);
 std::vector<std::string> restoring_arguments(const Keys& settings, bool had_onboot);
 
 bool has_our_tag(const Keys& settings);

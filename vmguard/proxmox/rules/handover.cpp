@@ -43,8 +43,8 @@ Duration hindrance_patience(const GuestFile& file) {
 bool is_migration_stuck(const LocalGuest& guest, const GuestFile& file, Duration waited) {
     if (waited < hindrance_passes || !file.is_here || file.lock != "migrate") return false;
     const Duty duty = guest.duty();
-    return duty.has_goal(wire::VmGoal::leave) && duty.vm->move.can_share &&
-           !duty.vm->move.request.is_external && guest.has_migration_task();
+    return duty.has_goal(wire::VmGoal::leave) && !duty.vm->move.request.is_external &&
+           guest.has_migration_task();
 }
 
 /// A shutdown needs no quorum, and the target then moves the VM's file with its own. It also clears
@@ -62,9 +62,8 @@ std::optional<vmguard::ActionError> begin_departure(LocalGuest& guest, const Dep
         return ActionError{.message = "QEMU cannot migrate in the state " + status +
                                       "; resume the VM first"};
     clear_departure(guest);
-    const auto& task = departure.shared_by;
     if ((status == "paused" && !guest.set(Flag::paused_departure)) ||
-        (task && !guest.write(Flag::shared_departure, to_text(*task))) ||
+        !guest.write(Flag::shared_departure, to_text(departure.task)) ||
         !guest.write(Flag::departure, std::to_string(departure.epoch) + " " + departure.target))
         return ActionError{.message = "/run is not writable",
                            .cause = FailedMove::Cause::cancelled};

@@ -47,8 +47,8 @@ bool may_restart_without_quorum(const LocalGuest& guest, const GuestFile& file);
 
 struct Departure {
     std::uint64_t epoch = 0;
-    std::string target;                     ///< as Proxmox VE spells it
-    std::optional<TaskRecord> shared_by{};  ///< the task, if it resumes the guest on the target
+    std::string target;  ///< as Proxmox VE spells it
+    TaskRecord task{};   ///< that migrates the guest, and resumes it on the target
 };
 
 /// Records the move, before qm may touch the guest. Returns why it cannot begin, if it cannot.

@@ -17,8 +17,7 @@ Error keep_waiting(const std::string& why) { return {std::string(vmguard::wait_l
 std::optional<Error> await_offer(const LocalGuest& guest, const Duty& duty) {
     if (!duty.all) return keep_waiting("inquestd has not answered the guard yet");
     const wire::DesiredVm* desired = duty.vm;
-    if (desired == nullptr || !duty.is_cluster_upgraded() || duty.is_shutting_down)
-        return std::nullopt;
+    if (desired == nullptr || duty.is_shutting_down) return std::nullopt;
     if (!duty.has_lease) return Error{"this node has no lease: see `inquest status`"};
     if (desired->is_stopped) return Error{"it is to stay stopped: see inquest vm start"};
     // The hook waits under the VM's lock, which this node's own start needs.
@@ -43,7 +42,7 @@ HookAnswer admit_migration(LocalGuest& guest, HookRequest question,
     if (const auto waits = await_offer(guest, duty)) return {waits};
     question.migration_epoch = duty.vm == nullptr ? 0 : duty.vm->epoch;
     question.nonce = 1;
-    question.needs_co_owner = duty.is_cluster_upgraded();
+    question.needs_co_owner = true;
     std::optional<Error> why = rules(question);
     question.operation = HookRequest::Operation::prepare;
     if (!why) why = rules(question);
@@ -103,7 +102,7 @@ HookAnswer answer_hook(LocalGuest& guest, const HookRequest& question,
 
 bool may_arrive(const Duty& duty) {
     return duty.has_goal(wire::VmGoal::arrive) && !duty.all->condemned &&
-           (duty.vm->sharing == wire::Sharing::shared || !duty.is_cluster_upgraded());
+           duty.vm->sharing == wire::Sharing::shared;
 }
 
 /// A copy that is here already keeps the epoch under which it came.

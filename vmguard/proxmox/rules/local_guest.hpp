@@ -5,7 +5,6 @@
 #pragma once
 
 #include "vmguard/proxmox/config/task_record.hpp"
-#include "vmguard/rules/cluster_level.hpp"
 #include "vmguard/rules/hypervisor.hpp"
 
 #include <cstdint>
@@ -43,7 +42,6 @@ struct Duty {
     bool has_goal(wire::VmGoal goal) const {
         return vm != nullptr && vm->goal == goal && has_lease;
     }
-    bool is_cluster_upgraded() const { return all && vmguard::is_cluster_upgraded(*all); }
 };
 
 /// A text for each guest that outlives the guard, and no boot.
