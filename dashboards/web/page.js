@@ -16,7 +16,7 @@ import { show_selection } from './selection.js';
 import { offer_tabs } from './tabs.js';
 import { offer_themes } from './theme.js';
 import { narrow, show_tiles } from './tiles.js';
-import { whole_guests, whole_status } from './told.js';
+import { whole_guests } from './told.js';
 import { shown_vms } from './vms.js';
 
 // inquest-webd waits 5 s for an inquestd that hangs.
@@ -139,7 +139,7 @@ const takers = {
         known.health_at = performance.now();
     },
     status: (told) => {
-        known.status = whole_status(told);
+        known.status = told;
         known.ahead_ms = Date.parse(known.status.time) - Date.now();
     },
     paths: (told) => {

@@ -109,7 +109,7 @@ async function check_links(page, name) {
         judge(`${name}: charts`, (await page.locator(charted[name]).count()) !== 1 && 'not drawn');
 }
 
-/// An older daemon has no forecast. It counts the cells "never", and the pieces of advice.
+/// Counts the cells "never", and the pieces of advice.
 async function check_forecast(page, name, scene) {
     const never = await page.locator('#forecast td:text-is("never")').count();
     const advice = await page.locator('#forecast li').count();
@@ -161,7 +161,7 @@ async function check_first_screen(page, name) {
 async function visit(browser, daemon, name, scene) {
     await daemon.play(scene.after ?? name);
     const { page, complaints } = await open(browser, daemon.url);
-    if (!scene.lacks_documents) await check_links(page, name);
+    await check_links(page, name);
     await check_forecast(page, name, scene);
     if (scene.after) await daemon.play(name);
     if (scene.wait) await page.waitForSelector(scene.wait, { timeout: 15000 });
@@ -177,10 +177,7 @@ async function visit(browser, daemon, name, scene) {
         await page.waitForSelector('#panel[open] li, #panel[open] tbody tr');
         await look(page, `${name} opened`);
     }
-    judge(
-        `${name}: no complaint of the browser`,
-        complaints.filter((one) => !scene.lacks_documents || !one.includes('404')),
-    );
+    judge(`${name}: no complaint of the browser`, complaints);
     await page.close();
 }
 

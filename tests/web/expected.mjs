@@ -84,7 +84,6 @@ export const scenes = {
         says: ['n1 halts 15 VMs within 12 s', '45 unknown'],
         is_brief: true,
     },
-    older: { head: 'Healthy', lacks_documents: true, forecast: '0 0' },
     silent: { head: 'Health is not known', after: 'healthy', wait: 'html.silent' },
     stopped: {
         head: 'Critical',

@@ -73,8 +73,6 @@ class Mock(BaseHTTPRequestHandler):
                      "vms": lambda: told.vms(world), "events": lambda: world.events,
                      "incidents": lambda: world.incidents,
                      "path-history": lambda: told.path_history(world, now)}
-        if world.is_old:
-            documents = {"status": documents["status"]}
         if name in documents:
             self.json(200, documents[name]())
             return
@@ -102,9 +100,8 @@ class Mock(BaseHTTPRequestHandler):
                     seen = len(world.events)
                     self.tell("health", assess(self.binaries, told.replies(world, now)))
                     self.tell("status", told.status(world, now))
-                    if not world.is_old:
-                        self.tell("paths", told.paths(world))
-                        self.tell("vms", told.vms(world))
+                    self.tell("paths", told.paths(world))
+                    self.tell("vms", told.vms(world))
                 time.sleep(1)
         except (BrokenPipeError, ConnectionResetError):
             pass  # whoever looked has gone

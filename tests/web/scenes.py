@@ -265,12 +265,6 @@ def no_quorum(now: datetime) -> World:
     return world
 
 
-def older(now: datetime) -> World:
-    world = rack(now)
-    world.is_old = True
-    return world
-
-
 def markup(now: datetime) -> World:
     """A daemon whose words look like HTML."""
     world = rack(now)
@@ -291,7 +285,7 @@ SCENES: dict[str, Callable[[datetime], World]] = {
     "healthy": healthy, "night": night, "leg-dead": leg_dead, "switch-off": switch_off,
     "lost": after(5), "fenced": after(20), "back": after(300), "eight": eight, "many": many,
     "observing": observing, "no-quorum": no_quorum, "silent": healthy,
-    "older": older, "markup": markup, "own-leg": own_leg, "worsening": worsening,
+    "markup": markup, "own-leg": own_leg, "worsening": worsening,
     "muted": muted, "stopped": healthy, "starting": after(13), "unproven": unproven,
     "logged-out": healthy,
 }

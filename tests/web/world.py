@@ -17,8 +17,6 @@ SAMPLES = {
     name: json.loads((Path(__file__).parent / "samples" / f"{name}.json").read_text("utf-8"))
     for name in ("status", "paths", "explain", "forecast")
 }
-FIRST_FIELDS = ("cluster", "node", "incarnation", "quorate", "coordinator", "armed", "isolated",
-                "lease_remaining_ms", "peers", "vms", "fence")
 FATES = {"lan": "switches", "leg-a": "sw-a", "leg-b": "sw-b", "lan-a": "sw-a", "lan-b": "sw-b",
          "ib": "sw-ib"}
 GONE = ("lost", "hung", "held", "fenced", "suspect")
@@ -56,7 +54,6 @@ class World:
     untrusted: str = ""  # the node whose watchdog is not trusted
     armed: bool = True
     isolated: bool = False
-    is_old: bool = False  # an older daemon: it tells FIRST_FIELDS of its status, and nothing else
     lease_ms: int = 29_600
     since: datetime = datetime(2026, 1, 1, tzinfo=timezone.utc)
 
@@ -137,7 +134,7 @@ def status(world: World, now: datetime) -> dict:
                             reset_within_ms=9000)
     told["terms"] = {"watchdog": "hardware", "trusted": True, "reset_within_ms": 9000,
                      "lease_ms": 30000}
-    return {name: told[name] for name in FIRST_FIELDS} if world.is_old else told
+    return told
 
 
 def local_side(world: World, name: str) -> dict:
@@ -225,8 +222,6 @@ def vms(world: World) -> dict:
 
 def replies(world: World, now: datetime) -> dict[str, dict]:
     """What `inquest health` asks for. All findings began at `world.since`."""
-    if world.is_old:
-        return {"status": status(world, now), "paths": {}, "vms": {}, "findings": {}}
     topics = ["leg:eth1", *(f"node:{name}" for name in world.members),
               *(f"path:{name}" for name in world.paths)]
     onsets = [{"topic": topic, "since": wall(world.since)} for topic in topics]
