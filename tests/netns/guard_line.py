@@ -2,7 +2,8 @@
 its guests are numbers in a table. Whatever a DesiredState wants to run runs, whatever it wants
 gone is gone.
 
-The messages are those of heartbeat/wire/local/guard_line.hpp.
+The messages are those of heartbeat/wire/local/guard_line.hpp, in version 3, which the last
+release reads too.
 """
 
 from __future__ import annotations
@@ -17,10 +18,14 @@ import uuid
 from dataclasses import dataclass, field
 from pathlib import Path
 
-DUTY, PIECE, WANTED, PRESENCE, PIECE_WANTED, FOUND = range(0xD0, 0xD6)
+VERSION = 3
+DUTY, PIECE, WANTED, PRESENCE, PIECE_WANTED, FOUND, PREFLIGHT = range(7)
+PART = 0xCF
 UNKNOWN, NONE, SOME = range(3)
 # Nothing moves as it runs here: what is to leave is stopped, and what may come in never does.
 PARTS = ("run", "stop", "foreign", "unowned", "stop", "foreign")
+LEAVE, ARRIVE = 4, 5
+NEEDS_RESTART, CANCELLED = 1, 2
 STATES = ("absent", "starting", "running", "paused", "stopping", "gone", "failed", "vetoed")
 LONGEST = 768 * 1024
 
@@ -41,6 +46,14 @@ class Reader:
     def text(self) -> str:
         return self.raw(self.take("B")).decode()
 
+    def skip(self, form: str) -> None:
+        """`form` has the letters of struct, and `t` for a text."""
+        for letter in form:
+            self.raw(self.take("B") if letter == "t" else struct.calcsize("<" + letter))
+
+    def skip_list(self, form: str) -> None:
+        self.skip(form * self.take("H"))
+
 
 def text(value: str) -> bytes:
     return struct.pack("<B", len(value.encode())) + value.encode()
@@ -48,6 +61,10 @@ def text(value: str) -> bytes:
 
 def long_text(value: str) -> bytes:
     return struct.pack("<H", len(value.encode())) + value.encode()
+
+
+def packed_list(items: list[bytes]) -> bytes:
+    return struct.pack("<H", len(items)) + b"".join(items)
 
 
 @dataclass
@@ -60,6 +77,57 @@ class DesiredState:
     condemned: bool
     failures_acked: int
     vms: dict[str, dict] = field(default_factory=dict)  # by name
+    unguardings: list[int] = field(default_factory=list)  # the indexes of their entries
+
+
+def read_move(reader: Reader, vm: dict) -> None:
+    """A move that allows no restart fails, and the VM stays."""
+    index, is_live_only, is_cancelled = (reader.take(form) for form in "QBB")
+    reader.skip("BtBBqqBBB")
+    reader.skip_list("ttBBQ")
+    reader.skip("B")
+    if is_live_only or is_cancelled:
+        vm |= {"part": "run", "failed_move": (index, CANCELLED if is_cancelled else NEEDS_RESTART)}
+
+
+def read_vm(reader: Reader) -> tuple[str, dict]:
+    vm: dict = {"uuid": reader.raw(16)}
+    name = reader.text()
+    vm |= {"owner": reader.text(), "epoch": reader.take("Q")}
+    goal = reader.take("B")
+    vm |= {"part": PARTS[goal], "arrives": goal == ARRIVE}
+    vm |= {"when_isolated": reader.take("B"), "overridden": bool(reader.take("B"))}
+    reader.skip("QtQB")
+    reader.skip_list("QQB")
+    reader.skip("tq")
+    if goal == LEAVE:
+        read_move(reader, vm)
+    reader.skip("BBBBBtqBBBttt")
+    if reader.take("B") and vm["part"] == "run":  # it goes down with a host
+        vm["part"] = "stop"
+    reader.skip("BI")
+    reader.skip_list("QQ")
+    reader.skip_list("t")
+    return name, vm
+
+
+def read_unguardings(reader: Reader) -> list[int]:
+    """Reads on from the end of the VMs."""
+    reader.skip("B")
+    for _ in range(reader.take("H")):
+        reader.raw(reader.take("H") + 8)
+    for form in ("Q", "QQBt"):
+        reader.skip_list(form)
+    reader.skip("B")
+    reader.skip_list("t")
+    reader.skip("H")
+    indexes = []
+    for _ in range(reader.take("H")):
+        reader.raw(16)
+        indexes.append(reader.take("Q"))
+        reader.skip("tt")
+        reader.raw(reader.take("I"))
+    return indexes
 
 
 def read_duty(data: bytes) -> DesiredState:
@@ -68,17 +136,11 @@ def read_duty(data: bytes) -> DesiredState:
     reader.take("H")
     node, incarnation = reader.text(), reader.take("I")
     _, _, lease = (reader.take("q") for _ in range(3))
+    reader.skip("B")
     duty = DesiredState(node, incarnation, lease // 1_000_000, bool(reader.take("B")),
                         reader.take("I"))
-    for _ in range(reader.take("H")):
-        vm = {"uuid": reader.raw(16)}
-        name = reader.text()
-        vm |= {"owner": reader.text(), "epoch": reader.take("Q"), "part": PARTS[reader.take("B")]}
-        vm |= {"when_isolated": reader.take("B"), "overridden": bool(reader.take("B"))}
-        reader.take("Q")
-        reader.text()
-        reader.take("Q")
-        duty.vms[name] = vm
+    duty.vms = dict(read_vm(reader) for _ in range(reader.take("H")))
+    duty.unguardings = read_unguardings(reader)
     return duty
 
 
@@ -120,6 +182,8 @@ class Guard(threading.Thread):
         self._line = socket.socket(socket.AF_UNIX, socket.SOCK_SEQPACKET)
         self._line.connect(str(path))
         self._line.settimeout(self.TICK)
+        self._parts = b""
+        self._send(bytes([PIECE_WANTED]) + bytes(16) + struct.pack("<QI", VERSION, 0))
         self.start()
 
     def die(self) -> None:
@@ -139,6 +203,8 @@ class Guard(threading.Thread):
                 continue
             except OSError:
                 data = b""
+            if data and data[0] == PART and not (data := self._joined(data)):
+                continue
             if not data:
                 self.left = True
             elif data[0] == DUTY and self.skips_outdated and self._is_duty_next():
@@ -151,10 +217,16 @@ class Guard(threading.Thread):
             elif data[0] == WANTED:
                 self._show(data)
 
+    def _joined(self, packet: bytes) -> bytes:
+        """The message that this part completes; empty while parts are missing."""
+        length, offset = struct.unpack_from("<II", packet, 1)
+        self._parts = self._parts[:offset] + packet[9:]
+        return self._parts if len(self._parts) == length else b""
+
     def _is_duty_next(self) -> bool:
         with contextlib.suppress(OSError):
             if select.select([self._line], [], [], 0)[0]:
-                return self._line.recv(1, socket.MSG_PEEK) == bytes([DUTY])
+                return self._line.recv(1, socket.MSG_PEEK) in (bytes([DUTY]), bytes([PART]))
         return False
 
     def _obey(self, duty: DesiredState) -> bool:
@@ -195,9 +267,20 @@ class Guard(threading.Thread):
         message += struct.pack("<H", len(self.guests))
         for vm, (epoch, state, why) in sorted(self.guests.items()):
             message += vm + struct.pack("<QB", epoch, STATES.index(state)) + text(why) + text("")
+            message += bytes(2)
         heard = self.duty.failures_acked if self.duty else 0
-        message += struct.pack("<H", len(self.failures[heard:])) + b"".join(self.failures[heard:])
-        self._send(message)
+        done = self.duty.unguardings if self.duty else []
+        vms = list(self.duty.vms.values()) if self.duty else []
+        # Here and below, zeros stand for empty lists and for flags that are not set.
+        message += packed_list(self.failures[heard:]) + bytes(7)
+        message += packed_list([struct.pack("<Q", index) for index in done]) + bytes(7)
+        message += packed_list([
+            vm["uuid"] + struct.pack("<QxxQB", vm["epoch"], *vm["failed_move"]) + text("it cannot")
+            for vm in vms if "failed_move" in vm
+        ])
+        self._send(message + bytes(36))
+        arrivals = packed_list([vm["uuid"] for vm in vms if vm["arrives"]])
+        self._send(bytes([PREFLIGHT]) + bytes(6) + arrivals + bytes(7))
 
     def _show(self, data: bytes) -> None:
         reader = Reader(data[1:])
@@ -208,7 +291,7 @@ class Guard(threading.Thread):
         message += b"".join(text(problem) for problem in domain.problems) + vm
         message += struct.pack("<BIH", domain.running, domain.memory_mib, domain.vcpus)
         message += struct.pack("<QII", 7, len(domain.xml), offset)
-        self._send(message + long_text(domain.xml[offset : offset + 1000]))
+        self._send(message + long_text(domain.xml[offset : offset + 1000]) + bytes(5))
 
     def _send(self, message: bytes) -> None:
         try:

@@ -1,6 +1,6 @@
 """A real inquest-guardd in a node of a lab, and an inquestd that says what a test wants to be true.
 
-The messages are those of heartbeat/wire/local/guard_line.hpp."""
+The messages are those of heartbeat/wire/local/guard_line.hpp, in version 3."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ import struct
 import threading
 import time
 import uuid
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 
 import hypervisor
@@ -22,7 +22,8 @@ from power import BINARIES
 RUN, STOP, FOREIGN, UNOWNED, LEAVE, ARRIVE = range(6)
 STOPPED, PAUSED, KEPT = range(3)
 GUESTS = ("unknown", "none", "some")
-STATES = ("absent", "starting", "running", "paused", "stopping", "gone", "failed", "vetoed")
+STATES = ("absent", "starting", "running", "paused", "stopping", "gone", "failed", "vetoed",
+          "unknown")
 FAULTS = (
     "no network",
     "idle network",
@@ -39,6 +40,8 @@ FAULTS = (
     "restarts uncounted",
     "stays crashed",
 )
+DESIRED, PIECE, LOOKUP, STATUS, PIECE_WANTED, FOUND, PREFLIGHT, PROPOSAL = range(8)
+SECOND = 10**9
 MESSAGE_MAX = 64 * 1024
 PIECE_MAX = 32 * 1024
 MASK = (1 << 64) - 1
@@ -80,9 +83,12 @@ class Vm:
     owner: str = "n1"
     when_isolated: int = STOPPED
     overridden: bool = False
-    to: str = ""
+    to: str = ""  # the address of `to_node`
+    to_node: str = ""
     probes: list[str] = field(default_factory=list)
     xml: str = ""
+    drift: int = 0
+    disks: bytes = bytes(2)  # as a packed list
 
     def __post_init__(self) -> None:
         self.xml = self.xml or hypervisor.domain_xml(self.name)
@@ -96,7 +102,16 @@ class Vm:
         epoch, domain, since = (
             struct.pack("<Q", number) for number in (self.epoch, self.digest, owned)
         )
-        return self.uuid + names + epoch + words + domain + text(self.to) + since
+        head = self.uuid + names + epoch + words + domain + text(self.to) + since
+        agreed = bytes([self.drift]) + self.disks + text(self.to_node) + bytes(8)
+        move = self._packed_move() if self.part == LEAVE else b""
+        # It is allowed here, and has no health check and no place in a start order.
+        return head + agreed + move + struct.pack("<x?20xI4x", True, 0xFFFFFFFF)
+
+    def _packed_move(self) -> bytes:
+        """To a destination that is ready, over one path. A restart is allowed."""
+        path = text("lan") + text(self.to) + struct.pack("<BBQ", 0, 1, 0)
+        return struct.pack("<Q14xq??xH", 1, 600 * SECOND, True, True, 1) + path + bytes(1)
 
 
 class Reader:
@@ -142,6 +157,7 @@ class GuardStatus:
             vms[name] = Seen(
                 reader.number("Q"), STATES[reader.number("B")], reader.text(), reader.text()
             )
+            reader.take(2)
         failures = []
         for _ in range(reader.number("H")):
             number = reader.number("I")
@@ -165,6 +181,7 @@ class Inquestd:
         self.found: dict[str, Reader] = {}
         self.faults: set[tuple[str, str, str]] | None = None  # VM, what, about
         self.heard = 0
+        self._agreed: dict[tuple[bytes, int], dict] = {}  # what the guard has changed in a Vm
         # The node's own /run, as this process can reach it.
         init = lab.record().nodes[node].init
         assert init
@@ -196,7 +213,7 @@ class Inquestd:
 
     def ask_for(self, name: str, offset: int = 0) -> None:
         if self._line:
-            self._line.send(b"\xd2" + text(name) + struct.pack("<I", offset))
+            self._line.send(bytes([LOOKUP]) + text(name) + struct.pack("<I", offset))
 
     def state(self, name: str) -> str:
         seen = self.presence.vms.get(name) if self.presence else None
@@ -220,10 +237,28 @@ class Inquestd:
             clock(time.CLOCK_MONOTONIC_RAW),
             int(self.lease * 1e9),
         )
-        words = now + bytes([self.condemned]) + struct.pack("<I", self.heard)
-        vms = b"".join(vm.packed() for vm in self.vms)
+        words = now + bytes([True, self.condemned]) + struct.pack("<I", self.heard)
+        vms = b"".join(self._as_agreed(vm).packed() for vm in self.vms)
         member = struct.pack("<H", 1) + text(self.node) + struct.pack("<I", 7)
-        return b"\xd0" + member + words + struct.pack("<H", len(self.vms)) + vms
+        # The limits, the storage timeout, and that the cluster is armed.
+        rest = struct.pack("<?9xH2xI2xq?7x", True, 256, 1 << 20, 60 * SECOND, True)
+        return bytes([DESIRED]) + member + words + struct.pack("<H", len(self.vms)) + vms + rest
+
+    def _as_agreed(self, vm: Vm) -> Vm:
+        return replace(vm, **self._agreed.get((vm.uuid, vm.digest), {}))
+
+    def _agree(self, proposal: Reader) -> None:
+        proposed = proposal.take(16)
+        proposal.take(8 + 8)
+        drift, _, xml = proposal.number("B"), proposal.text(), proposal.text("I")
+        proposal.take(4 + 2)
+        count = proposal.number("H")
+        disks = struct.pack("<H", count) + proposal.take(17 * count)
+        for vm in self.vms:
+            if vm.uuid == proposed:
+                change = {"xml": xml, "disks": disks, "drift": 0} if xml else {"drift": drift}
+                self._agreed.setdefault((vm.uuid, vm.digest), {}).update(change)
+        self._said = 0.0
 
     def _serve(self) -> None:
         while not self._over:
@@ -248,27 +283,32 @@ class Inquestd:
             self._hear(message[0], Reader(message[1:]))
 
     def _hear(self, kind: int, reader: Reader) -> None:
-        if kind == 0xD3:
+        if kind == STATUS:
             self.presence = GuardStatus.read(reader)
-        elif kind == 0xD4:
+        elif kind == PIECE_WANTED:
             self._send_piece(reader.take(16), reader.number("Q"), reader.number("I"))
-        elif kind == 0xD5:
+        elif kind == FOUND:
             self.found[reader.text()] = reader
-        elif kind == 0xD6:
+        elif kind == PREFLIGHT:
             told = [
-                (FAULTS[reader.number("B")], reader.text(), reader.take(16))
+                (reader.number("B"), reader.text(), reader.take(16), reader.text())
                 for _ in range(reader.number("H"))
             ]
-            self.faults = {(guest_name(vm), what, about) for what, about, vm in told}
+            self.faults = {
+                (guest_name(vm), FAULTS[what], about)
+                for what, about, vm, _ in told if what < len(FAULTS)
+            }
+        elif kind == PROPOSAL:
+            self._agree(reader)
 
     def _send_piece(self, wanted: bytes, of: int, offset: int) -> None:
-        for vm in self.vms:
+        for vm in map(self._as_agreed, self.vms):
             if vm.uuid != wanted or vm.digest != of or not self._line:
                 continue
             whole = vm.xml.encode()
             piece = whole[offset : offset + PIECE_MAX]
             probes = struct.pack("<H", len(vm.probes)) + b"".join(map(text, vm.probes))
-            head = b"\xd1" + wanted + struct.pack("<Q", of) + probes
+            head = bytes([PIECE]) + wanted + struct.pack("<Q", of) + probes
             sizes = struct.pack("<IIH", len(whole), offset, len(piece))
             self._line.send(head + sizes + piece)
 

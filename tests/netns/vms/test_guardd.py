@@ -35,7 +35,7 @@ from laboratory import Lab
 from starving import first_free_descriptor, limited, pid_of
 
 ONE = {"nodes": 1, "paths": 1, "bare": True, "vms": 2}
-MAY_RUN = ("running", "starting")  # level 0 of the line has `starting` for `unknown`
+MAY_RUN = ("running", "unknown")
 
 
 @needs(**ONE)
@@ -422,7 +422,7 @@ def test_moves_as_it_runs(lab: Lab) -> None:
         code, said = other_guardd.virsh("create", "/etc/libvirt/vm1.xml")
         expect(code != 0 and "n1 owns it" in said, f"a start by hand is no migration: {said}")
         expect_no_start_in_place_of_a_migration(lab, other_guardd)
-        here.say(Vm("vm1", LEAVE, epoch=3, to=there))
+        here.say(Vm("vm1", LEAVE, epoch=3, to=there, to_node="n2"))
         here.await_state("vm1", "gone")
         other.await_state("vm1", "paused")
         stands_still(lab, "vm1")
@@ -434,7 +434,8 @@ def test_moves_as_it_runs(lab: Lab) -> None:
         here.say(Vm("vm1", FOREIGN, epoch=4, owner="n2"))
 
         # Nobody lets it in there, so it is ended here and begins anew.
-        other.say(Vm("vm1", LEAVE, epoch=4, owner="n2", to=plan.address("n1", plan.path_list()[0])))
+        back = plan.address("n1", plan.path_list()[0])
+        other.say(Vm("vm1", LEAVE, epoch=4, owner="n2", to=back, to_node="n1"))
         other.await_state("vm1", "gone")
         here.say(Vm("vm1", RUN, epoch=5))
         here.await_state("vm1", "running")
