@@ -5,9 +5,15 @@
 usage_test() {
     cat <<'END'
 usage: ./dev test [SIZE | TIER]... [OPTION OF PYTEST | FILE]...
+       ./dev test changed [BASE] [--list] [OPTION OF PYTEST]...
 
 Installs and builds what the tests need, and runs them. Ends with the name of each test that did not
 pass, and with `N passed, M failed`. Exit code 0 when something ran and nothing failed.
+
+changed, after an edit: what tests/changed/table.ini names for the changed files, on the quick
+build. It first prints its choice, and the release runs to repeat; --list prints only that. Changed
+are uncommitted and untracked files, and the commits that BASE lacks. The default BASE is the
+branch's upstream, or HEAD if it has none. A file that the table lacks selects quick and full.
 
 quick, the default, on the quick build:
   lint        format, house rules, lint and types of scripts
@@ -23,7 +29,7 @@ full, on the release build; it repeats nothing of quick:
   sim         100 drawn worlds of a minute each (SIM_SEEDS=N for more), and the large ones
   fuzz        each fuzz target: its corpus, then 3 seconds from a fixed seed
   nodes       a Debian machine with systemd and a guest is restarted and shut down; needs root
-deep, after a change of the deciding code and before a release:
+deep, before a release, and again if `changed` names it:
   long-labs   slow labs whose subject a shorter test covers too; needs root
   browser     each scene of the status page, on a phone and a desk
   rack        three tests on whole machines with real bonds, watchdogs and BMCs
@@ -47,7 +53,6 @@ Only when named:
   --on-request  also the long labs that otherwise run only when named
   --long        fuzz for 10 million executions or 3 minutes a target (FUZZ_SECONDS=N)
   --fresh       run clang-tidy also on what has passed on this machine
-  --store       accepted for older scripts, and ignored
 END
 }
 
@@ -114,7 +119,7 @@ read_test_arguments() {
         elif [[ " ${all_tiers[*]} arm64 threads " == *" $word "* ]]; then
             tiers+=("$word")
         elif [[ $word == -* ]]; then
-            [[ $word == --store || $word == --bin ]] || options+=("$word")
+            [[ $word == --bin ]] || options+=("$word")
             [[ ! $word =~ ^(-k.*|--lf|--last-failed)$ ]] || selects=yes
         elif [[ $word == *[/.]* ]] && (cd "$called_from" && [[ -e ${word%%::*} ]]); then
             files+=("$word")
@@ -189,10 +194,55 @@ exec_pytest() {
     exec /usr/bin/python3 -m pytest -c "$root/pytest.ini" "$@"
 }
 
+# test_changed [BASE] [--list] [OPTION]...: tests/changed/changed.py chooses.
+test_changed() {
+    local tiers=() options=() files=() programs=quick binaries='' base=() lists='' plan kind word
+    for word; do
+        if [[ $word == --list ]]; then
+            lists=yes
+        elif [[ $word == --bin || $word == --bin=* ]]; then
+            die_usage "test changed: builds its own programs, and takes no --bin"
+        elif [[ $word == -* || ${#options[@]} -gt 0 ]]; then
+            options+=("$word")
+        else
+            base+=("$word")
+        fi
+    done
+    [[ ${#base[@]} -le 1 ]] || die_usage "test changed: takes one BASE: see ./dev test --help"
+    [[ -x /usr/bin/python3 ]] || ensure pytest
+    local choose=(/usr/bin/python3 tests/changed/changed.py "${base[@]}")
+    [[ -z $lists ]] || exec "${choose[@]}"
+    { plan=$("${choose[@]}" --plan /dev/fd/3 3>&1 >&4); } 4>&1
+    [[ -n $plan ]] || die "test changed: nothing was tested"
+    if [[ $plan == "everything yes" ]]; then
+        cd "$called_from" && "$root/dev" test quick "${options[@]}" || exit
+        exec "$root/dev" test full "${options[@]}"
+    fi
+    while read -r kind word; do
+        case $kind in
+            tier) tiers+=("$word") ;;
+            target) quick_targets+=("$word") ;;
+            test) files+=("$word") ;;
+            option) options+=("$word") ;;
+        esac
+    done <<<"$plan"
+    options+=(--name-other-tiers)
+    run_tiers
+}
+
 verb_test() {
-    local tiers=() options=() files=() programs binaries='' marks workers ended=0
-    read_test_arguments "$@"
-    marks=${tiers[*]}
+    if [[ ${1-} == changed ]]; then
+        test_changed "${@:2}"
+    else
+        local tiers=() options=() files=() programs binaries=''
+        read_test_arguments "$@"
+        run_tiers
+    fi
+}
+
+# Takes what read_test_arguments fills.
+run_tiers() {
+    local marks=${tiers[*]} workers ended=0
     [[ ! -e $build || -w $build ]] ||
         die "test: $build belongs to another user: use sudo, or make it yours with chown -R"
     [[ $EUID -eq 0 ]] || skip_tiers_without_packages

@@ -66,6 +66,11 @@ def test_disk_in_worlds(): pass
 @pytest.mark.sim
 def test_other(): pass
 """
+LONG_AND_SHORT = """
+def test_short(): pass
+@getattr(pytest.mark, "long-labs")
+def test_long(): pass
+"""
 TIMED = """
 @pytest.mark.parametrize("turn", range(4))
 def test_it(turn):
@@ -137,6 +142,13 @@ def test_a_selection_names_its_matches_in_other_tiers(tmp_path):
         "SKIPPED, in another tier: add `sim`", "    test_a.py::test_disk_in_worlds",
         "1 passed, 0 failed, 1 skipped",
     ]
+
+
+def test_a_change_runs_a_long_lab_only_if_it_is_named_or_its_file_has_changed(tmp_path):
+    files = {"test_a.py": LONG_AND_SHORT}
+    assert run(tmp_path, files, "--changed=b.cpp", "test_a.py")[1][-1] == "1 passed, 0 failed"
+    assert run(tmp_path, {}, "--changed=test_a.py", "test_a.py")[1][-1] == "2 passed, 0 failed"
+    assert run(tmp_path, {}, "--changed=b.cpp", "test_a.py::test_long")[0] == 0
 
 
 def test_the_long_labs_exist_and_so_do_the_tests_that_cover_their_subjects():

@@ -31,6 +31,8 @@ def pytest_addoption(parser: pytest.Parser) -> None:
     add("--days", default="", help="only these days of their week")
     add("--rack-nodes", type=int, default=3, metavar="N", help="the machines of the rack")
     add("--skip-tier", action="append", default=[], metavar="TIER:WHY", help="skip, with a reason")
+    add("--unit", action="append", default=[], metavar="PROGRAM", help="only these, in batches")
+    add("--changed", action="append", default=[], metavar="FILE", help="see ./dev test changed")
 
 
 def pytest_configure(config: pytest.Config) -> None:
@@ -79,7 +81,19 @@ def pytest_itemcollected(item: pytest.Item) -> None:
         item.add_marker("labs" if runs_in_lab(item) else "unit")
 
 
+def is_too_long_for_a_change(item: pytest.Item) -> bool:
+    """A long lab runs only if its file has changed, or if the table names this very test."""
+    changed, needs = item.config.getoption("changed"), needs_of(item)
+    is_long = tier_of(item) == "long-labs" or bool(needs and needs.on_request)
+    file = item.nodeid.partition("::")[0]
+    is_named = any(argument.endswith(item.nodeid) for argument in item.config.args)
+    return bool(changed) and is_long and not is_named and file not in changed
+
+
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
+    if long := list(filter(is_too_long_for_a_change, items)):
+        config.hook.pytest_deselected(items=long)
+        items[:] = [item for item in items if item not in long]
     if not (tiers := config.getoption("tiers")):
         return
     others = [item for item in items if tier_of(item) not in tiers.split()]

@@ -71,6 +71,8 @@ def annotation_faults(root: Path, file: Path) -> Iterator[str]:
 
 
 def javascript_faults(root: Path, files: list[Path]) -> Iterator[str]:
+    if not files:
+        return
     room = Path(subprocess.check_output([WEB / "fetch"], text=True).strip())
     packages = room / "node_modules"
     # The configuration finds its imports only beside the packages.
@@ -92,7 +94,9 @@ def batches(files: list[Path]) -> list[list[Path]]:
     return list(found.values())
 
 
-def faults(root: Path, files: list[Path], cache: Path) -> Iterator[str]:
+def faults(root: Path, known: list[Path], cache: Path, only: list[Path]) -> Iterator[str]:
+    """With `only`, mypy still takes the whole batch of such a file, which has most of its users."""
+    files = [file for file in known if file in only] if only else known
     python = [file for file in files if language(root / file) == "python"]
     shell = [file for file in files if language(root / file) == "shell"]
     yield from tool_faults(root, ["shellcheck", "--external-sources", "--format=gcc"], shell)
@@ -102,15 +106,16 @@ def faults(root: Path, files: list[Path], cache: Path) -> Iterator[str]:
     for file in python:
         yield from annotation_faults(root, file)
     mypy = [*MYPY, "--scripts-are-modules", f"--cache-dir={cache}"]
-    for batch in batches(python):
-        yield from tool_faults(root, mypy, batch)
+    for batch in batches([file for file in known if language(root / file) == "python"]):
+        if set(batch) & set(python):
+            yield from tool_faults(root, mypy, batch)
 
 
 def missed_faults(cache: Path) -> list[str]:
     with tempfile.TemporaryDirectory() as folder:
         for name, (text, _) in PLANTED.items():
             Path(folder, name).write_text(text)
-        found = "\n".join(faults(Path(folder), [Path(name) for name in PLANTED], cache))
+        found = "\n".join(faults(Path(folder), [Path(name) for name in PLANTED], cache, []))
     return [f"{name}: not found" for name, (_, words) in PLANTED.items() if words not in found]
 
 
@@ -118,11 +123,15 @@ def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("root", type=Path)
     parser.add_argument("--self-test", action="store_true")
+    parser.add_argument("--only", type=Path, action="append", default=[], metavar="FILE")
     args = parser.parse_args()
     cache = args.root.resolve() / "build" / "mypy"
     exempt = set(EXEMPT.read_text().splitlines())
     files = [file for file in tree(args.root) if str(file) not in exempt]
-    found = missed_faults(cache) if args.self_test else list(faults(args.root, files, cache))
+    if args.self_test:
+        found = missed_faults(cache)
+    else:
+        found = list(faults(args.root, files, cache, args.only))
     for fault in found:
         print(fault)
     return 1 if found else 0

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+import shutil
 from pathlib import Path
 
 import pytest
@@ -30,16 +31,23 @@ OF_THE_BUILD = re.findall(r"tidy_test\((\w+)", (ROOT / "tests/tidy/CMakeLists.tx
 
 
 @pytest.mark.lint
-def test_format():
-    succeeds("./dev", "fmt", "--check")
+def test_format(pytestconfig):
+    changed = [ROOT / file for file in pytestconfig.getoption("changed")]
+    if not changed:
+        succeeds("./dev", "fmt", "--check")
+    elif sources := [file for file in changed if file.match("*.[ch]pp") and file.exists()]:
+        formatter = shutil.which("clang-format-14") or script_succeeds("tests/tidy/clang_format.py")
+        succeeds(formatter.strip(), "--dry-run", "--Werror", *sources)
 
 
 @pytest.mark.parametrize("name", [
     pytest.param(name, marks=pytest.mark.walls if name in IN_FULL else pytest.mark.lint)
     for name in SCRIPTS
 ])
-def test_sources(name):
+def test_sources(name, pytestconfig):
     script, *words = SCRIPTS[name].split()
+    if name == "scripts_are_clean":
+        words += [f"--only={file}" for file in pytestconfig.getoption("changed")]
     script_succeeds(f"tests/tidy/{script}", *(ROOT if word == "ROOT" else word for word in words))
 
 

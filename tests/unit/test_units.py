@@ -15,6 +15,8 @@ HERE = Path(__file__).resolve().parent
 FOLDERS = {file.parent.relative_to(HERE) for file in HERE.glob("*/**/*.cpp")}
 PROGRAMS = sorted("_".join(("unit", *folder.parts)) for folder in FOLDERS)
 QUICK = BUILD / "quick/bin"
+#: With --unit so many cases share a process, whose start takes longer than most cases.
+BATCH = 25
 
 
 def names_in(program: Path) -> list[str]:
@@ -25,19 +27,30 @@ def names_in(program: Path) -> list[str]:
     return re.split(r"(?m)^=+\n", listed)[1].splitlines()
 
 
-def cases() -> Iterator[object]:
+def cases(programs: list[str], batch: int) -> Iterator[object]:
     """A program that lists nothing gets one case, which fails."""
-    for program in PROGRAMS:
-        for number, name in list(enumerate(names_in(QUICK / program), 1)) or [(0, "not built")]:
-            yield pytest.param(program, number, name, id=f"{program}: {name}")
+    for program in programs:
+        if not (listed := names_in(QUICK / program)):
+            yield pytest.param(program, 0, [], id=f"{program}: not built")
+        for before in range(0, len(listed), batch):
+            names = listed[before:before + batch]
+            more = f", and {len(names) - 1} more" if names[1:] else ""
+            yield pytest.param(program, before + 1, names, id=f"{program}: {names[0]}{more}")
 
 
-@pytest.mark.parametrize(("program", "number", "name"), list(cases()))
-def test_case(program, number, name):
-    assert number, f"{program} lists no test: run ./dev build quick"
-    said = succeeds(QUICK / program, f"--first={number}", f"--last={number}", "--duration")
+def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
+    if metafunc.function is test_case:
+        chosen = metafunc.config.getoption("unit")
+        found = cases(chosen, BATCH) if chosen else cases(PROGRAMS, 1)
+        metafunc.parametrize(("program", "first", "names"), list(found))
+
+
+def test_case(program, first, names):
+    assert names, f"{program} lists no test: run ./dev build quick"
+    last = first + len(names) - 1
+    said = succeeds(QUICK / program, f"--first={first}", f"--last={last}", "--duration")
     # doctest's own count includes the cases that it has left out.
-    assert re.findall(r"(?m)^\d+\.\d+ s: (.*)", said) == [name]
+    assert re.findall(r"(?m)^\d+\.\d+ s: (.*)", said) == names
 
 
 @pytest.mark.sanitizers
