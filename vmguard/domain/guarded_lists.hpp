@@ -1,6 +1,6 @@
 // The two lists that inquestd writes for the hook, and the test that they are intact.
 //
-// The checksums have a file of their own, so releases 0.1 and 0.3 read the lists as ever. It has
+// The checksums have a file of their own, so the lists keep their stored form. It has
 // one checksum a line, and a list is intact if its checksum is among them. While the lists are
 // being replaced it holds the old and the new ones.
 #pragma once

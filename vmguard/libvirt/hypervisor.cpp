@@ -454,7 +454,7 @@ void LibvirtHypervisor::take_screenshot(const VmUuid& uuid, const std::string& s
 }
 
 Hypervisor::StorageJob LibvirtHypervisor::connection_test(const wire::MigrationPeer& peer) const {
-    return [route = settings_.route, paths = wire::allowed_paths(peer.paths, peer.address)] {
+    return [route = settings_.route, paths = wire::allowed_paths(peer.paths)] {
         const MigrationRoute way = route();
         const auto connection = connect_by_route(way, paths_for_memory(way, paths));
         return connection ? std::nullopt : std::optional(Error{connection.error()});

@@ -145,7 +145,7 @@ ActionResult migrate_across_renewal(virDomainPtr domain, const ActionRequest& re
 
 /// Returns null if no path leads there.
 Connection connect_again(const MigrationRoute& route, const ActionRequest& request) {
-    const auto peer = connect_by_route({route.uri}, wire::allowed_paths(request.paths, request.to));
+    const auto peer = connect_by_route({route.uri}, wire::allowed_paths(request.paths));
     return peer ? peer->connection : nullptr;
 }
 
@@ -216,7 +216,7 @@ ActionResult libvirt_move(const Connection& connection, const ActionRequest& req
         return *earlier;
 
     const auto destination = connect_by_route(
-        route, paths_for_memory(route, wire::allowed_paths(request.paths, request.to)), is_aborted);
+        route, paths_for_memory(route, wire::allowed_paths(request.paths)), is_aborted);
     if (is_aborted()) return aborted_move(request);
     if (!destination)
         return failed_move(request, destination.error(),

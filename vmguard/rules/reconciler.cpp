@@ -421,7 +421,7 @@ bool Reconciler::submit(Entry& entry, VmAction action, const Clocks& now, Tasks&
     }
     if (action == VmAction::move) {
         request.paths = vm.desired->move.paths;
-        const wire::MigrationPaths allowed = wire::allowed_paths(request.paths, vm.desired->to);
+        const wire::MigrationPaths allowed = wire::allowed_paths(request.paths);
         request.to = allowed.empty() ? "" : allowed.front().address;
         request.epoch = vm.desired->epoch;
     }

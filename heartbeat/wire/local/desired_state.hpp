@@ -37,8 +37,8 @@ enum class VmGoal : std::uint8_t {
     foreign,  ///< another boot owns it: it must not run here
     unowned,  ///< it has no owner and must not start. If it runs here anyway, the guard reports it
               ///< with epoch 0, and no other node may get it before it is gone here
-    leave,    ///< this boot owns it, and it should move to `to`: by live migration if possible,
-              ///< else by a stop as with `stop`
+    leave,    ///< this boot owns it, and it should move to `to_node`: by live migration if
+              ///< possible, else by a stop as with `stop`
     arrive,   ///< another boot owns it, and it moves here: it may migrate in, and runs
               ///< only if this boot is its co-owner
 };
@@ -95,7 +95,7 @@ struct DesiredVm {
     WhenIsolated when_isolated = WhenIsolated::stop;
     Vetoes vetoes = Vetoes::enforced;
     std::uint64_t digest = 0;  ///< definition_digest() of its agreed definition
-    std::string to;            ///< with `leave`: that node's address on the best path
+    std::string to;            ///< sent by release 0.5; no guard needs it beside `move.paths`
     /// Index of the ledger entry that gave it its owner; 0: it has none. Unlike the epoch, which
     /// restarts when the VM is guarded again, this only rises. A co-owner gets the index of
     /// the offer.

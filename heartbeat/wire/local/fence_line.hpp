@@ -156,8 +156,7 @@ struct FenceCephAction {
 };
 
 /// Asks a BMC over the network which machine it belongs to. Every other job of the device goes
-/// first. `why` of its `done` is the identity (fence_identity.hpp). The inquest-fenced of 0.4
-/// closes the connection on which this job or the next arrives.
+/// first. `why` of its `done` is the identity (fence_identity.hpp).
 struct FenceIdentify {
     AgentJobId id;
     AgentCall call;

@@ -22,8 +22,7 @@ void sort_best_first(MigrationPaths& paths) {
     std::stable_sort(paths.begin(), paths.end(), is_better_path);
 }
 
-MigrationPaths allowed_paths(MigrationPaths paths, const std::string& address) {
-    if (paths.empty() && !address.empty()) paths.push_back({.name = "", .address = address});
+MigrationPaths allowed_paths(MigrationPaths paths) {
     std::erase_if(paths, is_excluded_path);
     // A black hole for large frames would pass the handshake, and then hold up the memory.
     while (paths.size() > 1 && paths.back().grade == MigrationPath::Grade::broken) paths.pop_back();

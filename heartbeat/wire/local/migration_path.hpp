@@ -41,8 +41,7 @@ using MigrationPaths = std::vector<MigrationPath>;
 void sort_best_first(MigrationPaths& paths);
 
 /// The paths that a migration may try: a broken one only if no other is left.
-/// An inquestd of release 0.4 sends only `address`.
-MigrationPaths allowed_paths(MigrationPaths paths, const std::string& address = "");
+MigrationPaths allowed_paths(MigrationPaths paths);
 
 /// The reason of a migration for which allowed_paths() is empty.
 inline constexpr const char* no_migration_path =

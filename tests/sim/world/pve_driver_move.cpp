@@ -76,7 +76,7 @@ void PveDriver::await_offer(Move& move) {
             fail(move, FailedMove::Cause::cancelled, "the cluster has not agreed on its hand-over");
         return;
     }
-    const wire::MigrationPaths paths = wire::allowed_paths(duty.vm->move.paths, duty.vm->to);
+    const wire::MigrationPaths paths = wire::allowed_paths(duty.vm->move.paths);
     if (paths.empty()) return fail(move, FailedMove::Cause::needs_restart, wire::no_migration_path);
     const std::string error =
         guest_.begin_migration({.target = duty.vm->to_node, .address = paths.front().address});

@@ -82,10 +82,7 @@ TEST_CASE("moves: a migration ends when its target would harm the guest") {
 TEST_CASE("moves: a migration goes on when another path becomes the best") {
     Source node;
     node.leave();
-    node.adjust = [](wire::DesiredVm& vm) {
-        vm.to = "198.51.100.3";
-        vm.move.paths = {{"b", vm.to}};
-    };
+    node.adjust = [](wire::DesiredVm& vm) { vm.move.paths = {{"b", "198.51.100.3"}}; };
     node.leave();
     node.wait(5s);
     CHECK(node.done == Actions{VmAction::move});

@@ -40,7 +40,7 @@ TEST_CASE("migrate calls: qm takes a path that works") {
         CHECK(all[1].words == Words{"qm", "migrate", "101", "n2", "--migration_type", "secure",
                                     "--migration_network", "2001:db8::2/128", "--online"});
     }
-    SUBCASE("an inquestd of release 0.4 names no paths") {
+    SUBCASE("inquestd names no paths") {
         paths.clear();
         CHECK(calls() == Words{"qm "});
     }

@@ -43,9 +43,9 @@ class GuardWorld {
         duty.vms = {{.uuid = web, .name = "web", .owner = "n2", .epoch = epoch, .goal = goal}};
         duty.vms[0].when_isolated = when_isolated;
         duty.vms[0].vetoes = vetoes;
-        duty.vms[0].to = goal == wire::VmGoal::leave ? "192.0.2.3" : "";
         duty.vms[0].to_node = goal == wire::VmGoal::leave ? "n3" : "";
         duty.vms[0].move = move;
+        if (goal == wire::VmGoal::leave) duty.vms[0].move.paths = {{"a", "192.0.2.3"}};
         duty.vms[0].sharing = sharing;
         if (adjust) adjust(duty.vms[0]);
         duty.vms[0].ownership_index = goal == wire::VmGoal::unowned ? 0 : epoch;
