@@ -5,7 +5,6 @@
 #include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/guests/start_progress.hpp"
 #include "heartbeat/placement/going_down.hpp"
-#include "heartbeat/wire/bus/released_sentences.hpp"
 #include "heartbeat/wire/local/fence_line.hpp"
 #include "vmguard/domain/back_end.hpp"
 

@@ -34,14 +34,9 @@ void check_pieces(Input input) {
     }
 }
 
-/// A peer of release 0.4 sends sentences in the place of codes.
+/// A fence device's reply travels as a sentence.
 void check_sentence(Input input) {
-    const std::string sentence(input);
-    released_sentence(wire::host_error_of(input), sentence);
-    released_sentence(wire::power_reply_of(input), sentence);
-    wire::VmStatus vm{.why = sentence, .storage = sentence};
-    read_sentences(vm);
-    released_sentence(vm.reason, sentence);
+    INQUEST_ASSERT(released_sentence(wire::power_reply_of(input), std::string(input)) == input);
 }
 
 void check_login(Input input) {

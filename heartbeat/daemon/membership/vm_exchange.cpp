@@ -4,7 +4,6 @@
 #include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/fencing/vm_holds.hpp"
 #include "heartbeat/guests/service_report.hpp"
-#include "heartbeat/wire/bus/released_sentences.hpp"
 
 #include <algorithm>
 #include <chrono>

@@ -33,4 +33,8 @@ constexpr std::string_view word(HostError error) {
     return "?";
 }
 
+inline constexpr const char* guard_absent = "inquest-guardd does not run";
+inline constexpr const char* guard_silent = "inquest-guardd does not answer";
+inline constexpr const char* shutting_down = "its machine is shutting down";
+
 }  // namespace inquest::wire

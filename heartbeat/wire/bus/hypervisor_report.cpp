@@ -20,7 +20,7 @@ void fields(Pack& pack, typename Pack::template Of<HypervisorReport>& report) {
 
 Bytes encoded(const HypervisorReport& report) {
     Bytes bytes;
-    Writer writer(bytes, hypervisor_report_version);
+    Writer writer(bytes);
     writer.number(hypervisor_report_version);
     fields(writer, report);
     return bytes;
@@ -45,7 +45,7 @@ std::vector<Bytes> encode(const HypervisorReport& report) {
     for (const VmStatus& vm : report.vms) {
         const VmStatus next = fitting(vm);
         alone.clear();
-        Writer writer(alone, hypervisor_report_version);
+        Writer writer(alone);
         fields(writer, next);
         if (part_bytes + alone.size() > report_bytes_max) {
             bodies.push_back(encoded(part));
@@ -65,7 +65,6 @@ std::optional<HypervisorReport> decode_hypervisor_report(std::span<const std::by
     std::uint8_t version = 0;
     reader.number(version);
     reader.must(version == hypervisor_report_version);
-    reader.read_as(version);
     HypervisorReport report;
     fields(reader, report);
     if (!reader.complete()) return std::nullopt;

@@ -83,9 +83,6 @@ struct VmStatus {
     friend bool operator==(const VmStatus&, const VmStatus&) = default;
 };
 
-/// The version from which a GuardStatus and a HypervisorReport have codes beside their sentences.
-inline constexpr std::uint8_t first_version_with_codes = 3;
-
 template <typename Pack>
 void fields(Pack& pack, typename Pack::template Of<VmStatus>& vm) {
     pack.fixed(vm.uuid);
@@ -93,7 +90,6 @@ void fields(Pack& pack, typename Pack::template Of<VmStatus>& vm) {
     pack.word(vm.state, vm_states);
     pack.text(vm.why, guard_why_bytes_max);
     pack.text(vm.storage, guard_storage_bytes_max);
-    if (pack.level() < first_version_with_codes) return;
     pack.word(vm.reason, word_count<VmReason>());
     pack.word(vm.is_storage_full, truth_values);
 }

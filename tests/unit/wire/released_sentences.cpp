@@ -3,7 +3,6 @@
 #include "heartbeat/wire/bus/released_sentences.hpp"
 
 #include "heartbeat/wire/bus/fence_device_report.hpp"
-#include "heartbeat/wire/bus/hypervisor_report.hpp"
 #include "heartbeat/wire/local/fence_line.hpp"
 
 #include <doctest/doctest.h>
