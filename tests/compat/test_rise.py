@@ -30,7 +30,8 @@ def state_in(backup: str) -> bytes:
     """The encoded state. Before it stand the length of the backup's head, and that head."""
     text = "".join(backup.splitlines()[2:-1])
     packed = base64.urlsafe_b64decode(text + "=" * (-len(text) % 4))
-    state = packed[2 + int.from_bytes(packed[:2], "little") :]
+    start = 2 + int.from_bytes(packed[:2], "little")
+    state = packed[start:]
     expect(b"vm2" in state, "the backup holds a state")
     return state
 
