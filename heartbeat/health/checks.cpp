@@ -87,7 +87,8 @@ api::Checks judged_checks(api::Checks probes, const api::Status& status,
             for (const api::Item& item : *items) take_remedy(check, item, list.node);
         }
         // The list waits until it can tell a dead path from a missing node.
-        if (check.remedy.empty()) check.remedy = "See `inquest status --matrix`.";
+        if (check.remedy.empty() && (row_of({.code = check.code}).is & (away | cut | lossy)) != 0)
+            check.remedy = "See `inquest status --matrix`.";
     }
     return checks;
 }
