@@ -7,6 +7,7 @@
 #include "heartbeat/health/assess.hpp"
 
 #include <string>
+#include <vector>
 
 namespace inquest::health {
 
@@ -15,6 +16,10 @@ api::Check check_of(std::string name, const api::Finding& finding, const std::st
 
 /// Only a probe of `doctor` detects this fault, so the list learns of it from that row.
 bool is_probe_fault(const api::Check& check);
+
+/// The findings of `fence-device-says-off`, whose subjects are "n3/bmc-n3". Only power devices get
+/// a row, and the replies do not say which those are.
+std::vector<api::Finding> devices_saying_off(const api::Status& status);
 
 /// The rows of the probes, then those of the rules. A row that follows from a missing node or a
 /// dead path names that item as its remedy.

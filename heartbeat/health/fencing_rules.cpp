@@ -7,6 +7,8 @@
 #include <algorithm>
 #include <map>
 #include <set>
+#include <utility>
+#include <vector>
 
 namespace inquest::health {
 namespace {
@@ -55,34 +57,21 @@ std::string device_failures(const api::Status& status, const std::string& node,
 }
 
 void check_probes(const api::Status& status, Raised& raise) {
-    std::set<std::pair<std::string, std::string>> failing, failing_here, off;
+    std::map<std::pair<std::string, std::string>, std::set<std::string>> failing;
     for (const api::FenceProbe& probe : status.fence) {
-        if (!is_current(status, probe)) continue;
-        if (has_failed(probe) && probe.from == status.node)
-            failing_here.emplace(probe.node, probe.device);
-        if (has_failed(probe))
-            failing.emplace(probe.node, probe.device);
-        else if (probe.power == wire::PowerReply::off && !probe.outdated &&
-                 is_running(status, probe.node) && !is_contradicted(status, probe.node))
-            off.emplace(probe.node, probe.device);
+        if (is_current(status, probe) && has_failed(probe))
+            failing[{probe.node, probe.device}].insert(probe.from);
     }
-    for (const auto& [node, device] : failing) {
+    for (const auto& [target, probers] : failing) {
+        const auto& [node, device] = target;
         raise("fence-device-failed", {.subject = device,
                                       .node = node,
                                       .what = "the fence device " + device + " does not work",
                                       .cause = device_failures(status, node, device),
                                       .remedy = repair_remedy(node)});
-        if (failing_here.contains({node, device})) raise.show_last("fencing");
+        if (probers.contains(status.node)) raise.show_last("fencing");
     }
-    for (const auto& [node, device] : off)
-        raise("fence-device-says-off",
-              {.subject = fmt::format("{}/{}", node, device),
-               .node = node,
-               .what = fmt::format("{} reports {} off while it runs", device, node),
-               .cause =
-                   "its address or plug is that of another machine, or a storage cut still stands",
-               .remedy = "Check the device's address and plug. `inquest doctor` on " + node +
-                         " shows a cut."});
+    for (Finding& finding : devices_saying_off(status)) raise.all.push_back(std::move(finding));
 }
 
 void check_proofs(const api::Status& status, Raised& raise) {
@@ -146,6 +135,29 @@ void check_levels(const Replies& replies, const api::Fenceable& one, Raised& rai
 }
 
 }  // namespace
+
+std::vector<Finding> devices_saying_off(const api::Status& status) {
+    std::set<std::pair<std::string, std::string>> off;
+    for (const api::FenceProbe& probe : status.fence) {
+        if (is_current(status, probe) && !has_failed(probe) &&
+            probe.power == wire::PowerReply::off && !probe.outdated &&
+            is_running(status, probe.node) && !is_contradicted(status, probe.node))
+            off.emplace(probe.node, probe.device);
+    }
+    std::vector<Finding> all;
+    all.reserve(off.size());
+    for (const auto& [node, device] : off)
+        all.push_back(finding_of(
+            "fence-device-says-off",
+            {.subject = fmt::format("{}/{}", node, device),
+             .node = node,
+             .what = fmt::format("{} reports {} off while it runs", device, node),
+             .cause =
+                 "its address or plug is that of another machine, or a storage cut still stands",
+             .remedy = "Check the device's address and plug. `inquest doctor` on " + node +
+                       " shows a cut."}));
+    return all;
+}
 
 void check_fencing(const Replies& replies, Raised& raise) {
     check_proofs(replies.status, raise);

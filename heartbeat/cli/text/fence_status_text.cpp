@@ -3,9 +3,9 @@
 #include "heartbeat/cli/text/health_text.hpp"
 #include "heartbeat/cli/text/table.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
+#include "heartbeat/health/checks.hpp"
 
 #include <algorithm>
-#include <set>
 #include <tuple>
 #include <utility>
 
@@ -65,12 +65,6 @@ bool is_unfenceable(const api::Status& status) {
     });
 }
 
-/// A slow device has answered, though it may not be ready.
-bool probe_says_off(const api::FenceProbe& probe) {
-    return (probe.ready == true || probe.slow == true) && !probe.outdated &&
-           probe.power == wire::PowerReply::off;
-}
-
 }  // namespace
 
 bool is_node_running(const api::Status& status, const std::string& node) {
@@ -110,18 +104,12 @@ wire::Exit fence_status_exit(const api::Status& status) {
 
 api::Checks false_power_offs(const api::Status& status, const std::vector<FenceDevice>& devices) {
     api::Checks found;
-    std::set<std::pair<std::string, std::string>> named;
-    for (const api::FenceProbe& probe : status.fence) {
-        const std::string node = probe.node, name = probe.device;
+    for (const api::Finding& finding : health::devices_saying_off(status)) {
+        const std::string name = finding.subject.substr(finding.node.size() + 1);
         const auto device = std::ranges::find(devices, name, &FenceDevice::name);
         if (device == devices.end() || device->proves != FenceProof::power) continue;
-        if (!probe_says_off(probe) || !is_node_running(status, node)) continue;
-        if (!named.emplace(node, name).second) continue;
-        found.push_back({"fencing of " + node, api::Check::warning,
-                         name + " reports " + node +
-                             " off while it runs, so it would confirm a fence without stopping it",
-                         "check its address and plug, which may belong to another machine",
-                         "fence-device-says-off", node});
+        found.push_back(health::check_of("fencing of " + finding.node, finding, status.node));
+        found.back().subject = finding.node;
     }
     return found;
 }

@@ -3,7 +3,6 @@
 #include "heartbeat/api/doctor.hpp"
 #include "heartbeat/core/cluster/fence_story.hpp"
 #include "heartbeat/core/cluster/self_fencing_rules.hpp"
-#include "heartbeat/core/node/lease.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
 #include "heartbeat/daemon/control/bus_findings.hpp"
 #include "heartbeat/daemon/control/doctor_checks.hpp"
