@@ -37,7 +37,7 @@ bool write_all(const std::filesystem::path& folder) {
            write(folder / "piece",
                  encode(GuardOrder(DefinitionPiece{web, 9, {"192.0.2.7"}, 9, 0, "<domain/>"}))) &&
            write(folder / "wanted", encode(GuardOrder(VmLookupRequest{"web", 0}))) &&
-           write(folder / "presence", encode(GuardReport(presence))) &&
+           write(folder / "status", encode(GuardReport(presence))) &&
            write(folder / "piece_wanted", encode(GuardReport(DefinitionChunkRequest{web, 9, 0}))) &&
            write(folder / "found", encode(GuardReport(found)));
 }
