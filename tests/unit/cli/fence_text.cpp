@@ -68,8 +68,8 @@ TEST_SUITE("cli fence text") {
 
     TEST_CASE("a power device that reports a running node off is named once") {
         Json all = status(R"([
-            {"node":"n2","device":"bmc","from":"n1","ready":true,"why":"status says off"},
-            {"node":"n2","device":"bmc","from":"n3","ready":true,"why":"status says off"}])");
+            {"node":"n2","device":"bmc","from":"n1","ready":true,"power":"off"},
+            {"node":"n2","device":"bmc","from":"n3","ready":true,"power":"off"}])");
         all["node"] = "n1";
         all["peers"] = Json::parse(R"([{"name":"n2","verdict":"alive"}])");
         FenceDevice device{.name = "bmc", .proves = FenceProof::power};
@@ -88,7 +88,7 @@ TEST_SUITE("cli fence text") {
         }
         SUBCASE("lost") { all["peers"][0]["verdict"] = "lost"; }
         SUBCASE("it has booted since") { set("outdated", true); }
-        SUBCASE("it says on") { set("why", "status says on"); }
+        SUBCASE("it says on") { set("power", "on"); }
         SUBCASE("a storage device") { device.proves = FenceProof::storage; }
         CHECK(false_power_offs(drawn::status(all), {device}).size() == expected);
     }

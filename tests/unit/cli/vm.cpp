@@ -187,8 +187,9 @@ TEST_SUITE("cli vm") {
             vm_blocker(drawn::vm(vm("web", "vetoed", "n1", "192.0.2.80 answers")), {});
         REQUIRE(vetoed);
         CHECK(vetoed->find("--override-veto") != std::string::npos);
-        CHECK(vm_blocker(drawn::vm(vm("web", "vetoed", "n1", "its disk is locked")), {}) ==
-              "web to start on n1: its disk is locked");
+        Json locked = vm("web", "vetoed", "n1", "its disk is locked");
+        locked["reason"] = "disk-locked";
+        CHECK(vm_blocker(drawn::vm(locked), {}) == "web to start on n1: its disk is locked");
     }
 
     TEST_CASE("a start waits no longer once its own try is given up") {

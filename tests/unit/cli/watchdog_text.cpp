@@ -23,7 +23,7 @@ Json status() {
  "lease":{"length_ms":30000,"needed":2,"grants":[{},{},{}]},
  "guests":"some",
  "watchdog":{"open":true,"device":"iTCO_wdt, 4s","fed":true,"starved_for_ms":null,
-             "reset_within_ms":9000,"trouble":""},
+             "reset_within_ms":9000,"trouble":"","enforces_lease":true},
  "peers":[]})");
 }
 
