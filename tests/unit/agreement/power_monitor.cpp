@@ -13,7 +13,6 @@ using agreement::Power;
 /// One member watches n3, which owns a VM.
 struct Watching {
     explicit Watching(const char* level = "bmc-n3", int self = 1) : monitor(id(self)) {
-        raise_level(cluster.told);
         cluster.accept(FencePlanSet{id(3), plan({level})});
         cluster.accept(guarded(1));
         cluster.accept(given(1, 3));

@@ -68,7 +68,7 @@ TEST_CASE("token keys: a join or a power cut at any moment of the change locks n
 }
 
 TEST_CASE("token keys: the tokens and removals of earlier levels count") {
-    Told told = cluster_of(3);
+    Told told = cluster_of(3, 3);
     told.accept(Removed{id(3), key(2)});
     told.accept(KeyTakesOver{key(2).number});
     told.accept(Invited{newcomer(4)});

@@ -25,7 +25,6 @@ AgreedMember invitation() {
 
 Told inviting() {
     Told told = cluster_of(3);
-    raise_level(told);
     told.accept(Invited{invitation()});
     return told;
 }
@@ -84,7 +83,7 @@ TEST_CASE("a second invitation has a fresh token, which no late use of the first
 }
 
 TEST_CASE("from level 5 on an invitation causes no key change") {
-    Told told = cluster_of(3);
+    Told told = cluster_of(3, 4);
     raise_level(told);
     for (const int number : {2, 3}) {
         REQUIRE(token_holds_key(told.state));
@@ -97,8 +96,7 @@ TEST_CASE("from level 5 on an invitation causes no key change") {
 }
 
 TEST_CASE("below level 5 `invite` waits for the upgrade, and stored entries keep their rules") {
-    Told told = cluster_of(3);
-    told.accept(LevelSet{4, "0.5"});
+    Told told = cluster_of(3, 4);
     const auto asked = daemon::entry_for(wire::InviteChange{.name = "n4"}, told.state, {});
     REQUIRE_FALSE(asked.has_value());
     CHECK(asked.error().why == "`inquest invite` needs release 0.6 on all nodes");

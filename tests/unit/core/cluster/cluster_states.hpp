@@ -109,9 +109,7 @@ struct Told {
 };
 
 /// Finishes the upgrade of a cluster that began at an old level.
-inline void raise_level(Told& told) {
-    if (told.state.level < supported_level) told.accept(LevelSet{supported_level, "0.6"});
-}
+inline void raise_level(Told& told) { told.accept(LevelSet{supported_level, "0.6"}); }
 
 /// Members 1..count have joined, and up to five vote. Name a level only to test its old rules.
 inline Told cluster_of(int count, Level level = supported_level) {
