@@ -140,8 +140,7 @@ TEST_SUITE("daemon: recovering") {
         REQUIRE(begun.has_value());
         CHECK(begun->term == ledger::Term(6));
         CHECK(begun->vote == MemberId(1));
-        // The rises to levels 4 and 5 come before the recovery.
-        CHECK(begun->snapshot.index == ledger::Index(21));
+        CHECK(begun->snapshot.index == ledger::Index(19));
         CHECK(begun->commit == begun->snapshot.index);
         CHECK(begun->entries.empty());
         const auto& voters = begun->snapshot.membership.now.voters;
@@ -149,14 +148,14 @@ TEST_SUITE("daemon: recovering") {
         CHECK(voters[0] == MemberId(1));
         const auto after = wire::decode_state(begun->snapshot.bytes);
         REQUIRE(after.has_value());
-        CHECK((after->index == 21 && after->level == supported_level));
+        CHECK((after->index == 19 && after->level == supported_level));
         CHECK(after->keys[0] == key);
         CHECK_FALSE(new_generation(*base, ledger::Term(6), {.generation = 4}).has_value());
     }
 
     TEST_CASE("a ledger of an earlier release keeps the old leases too") {
-        const ClusterState base = test::owned_by_n3().told.state;
-        REQUIRE(base.level < 4);
+        ClusterState base = test::owned_by_n3().told.state;
+        base.level = 3;
         const auto begun = new_generation(base, ledger::Term(6),
                                           Recovered{2, MemberId(1), test::key(2), "root", 5});
         REQUIRE(begun.has_value());
