@@ -57,7 +57,7 @@ void check_bus(const api::Status& status, const api::Path& path, Raised& raise) 
         down.push_back(end.name);
         const api::Peer* peer = find_peer(status, end.name);
         const bool has_left = peer == nullptr || peer->verdict == Verdict::left;
-        any_runs = any_runs || (!has_left && is_heard_on_any_path(*peer));
+        any_runs = any_runs || (!has_left && (is_up(*peer) || is_heard_on_any_path(*peer)));
         if (end.state != PathState::fresh) continue;
         raise("bus-down",
               {.subject = path.name,
