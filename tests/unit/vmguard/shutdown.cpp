@@ -89,7 +89,8 @@ TEST_CASE("shutdown: a guest waits only 8 s for a move that cannot come") {
         node.duty.peers.clear();
         node.report_for(8s, Goal::run);
     }
-    SUBCASE("the destination has gone") {
+    SUBCASE("the only destination has gone") {
+        node.duty.peers.clear();
         node.move.destination = wire::DestinationState::silent;
         node.report_for(9s, Goal::leave);
     }
