@@ -70,6 +70,7 @@ TEST_CASE("move targets: a node that could not start the VM gets it only live") 
     CHECK_FALSE(node.desired().move.request.is_live_only);
     node.host(2).findings = std::make_shared<const placement::Findings>(
         placement::Findings{{Fact::missing, "no snippet", placement::only_for_start, {uuid(1)}}});
+    node.report(2, Fact::preflight_done, 1);
     CHECK(node.desired().move.destination == wire::DestinationState::ready);
     CHECK(node.desired().move.request.is_live_only);
     node.report(1, Fact::needs_restart, 1, "usb0");

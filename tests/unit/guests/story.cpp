@@ -203,7 +203,8 @@ TEST_CASE("guest story: one word and one reason") {
         {"maintenance spares its silent owner",
          [](Scene& scene) {
              scene.told.accept(given(1, 3));
-             scene.told.accept(MaintenanceSet{id(3), Maintenance::on});
+             scene.told.accept(MaintenanceSet{
+                 .member = id(3), .maintenance = Maintenance::on, .keeps_vms = true});
          },
          "unknown", "`inquest confirm-off n3`", 1min},
         {"somebody has started it by hand",

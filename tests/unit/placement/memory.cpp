@@ -46,6 +46,8 @@ TEST_CASE("placement: promised memory counts by the cluster's limit, unless a pe
     guests.add(1, 1);
     guests.accept(released(1, 1));
     Host full = host(2);
+    Host spare = host(3, 1024);
+    full.ready_for = spare.ready_for = 1h;  // so the VM does not wait for its last node
     full.resources.memory.committed_mib = 3500;
     CHECK(next_of(guests, {full}) == "vm1->n2");
     guests.told.accept(OvercommitSet{0});
@@ -55,7 +57,7 @@ TEST_CASE("placement: promised memory counts by the cluster's limit, unless a pe
     guests.told.accept(OvercommitSet{0});
     guests.accept(VmTargetSet{uuid(1), TargetRole::running});
     CHECK(next_of(guests, {full}) == "vm1->n2");
-    CHECK(next_of(guests, {full, host(3, 1024)}) == "vm1->n3");
+    CHECK(next_of(guests, {full, spare}) == "vm1->n3");
     full.resources.memory.available_mib = 1023;
     CHECK(next_of(guests, {full}) == "vm1 no-memory");
 }
@@ -77,7 +79,6 @@ TEST_CASE("placement: only a start on a named node may exceed its free memory") 
     guests.add(1);
     const Hosts full{host(1, 100), host(2, 100)};
     guests.accept(VmTargetSet{uuid(1), TargetRole::running, id(2)});
-    CHECK(next_of(guests, full) == "vm1 no-memory");
     CHECK(next_of(guests, full) == "vm1->n2");
     CHECK(next_of(guests, {host(1), host(2, 100)}) == "vm1->n2");
     const Host without_pages = with(host(2), {{Finding::Kind::huge_pages, "", 2048, {uuid(1)}}});

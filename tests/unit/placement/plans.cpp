@@ -69,12 +69,14 @@ TEST_CASE("placement: where one VM goes") {
          [](VmsTold&, auto& hosts) {
              hosts = {host(1)};
              hosts[0].resources.starting = starts_at_once_max;
+             hosts[0].resources.starting_priority = 0;
          },
          "vm1 starts-first"},
         {"one fewer",
          [](VmsTold&, auto& hosts) {
              hosts = {host(1)};
              hosts[0].resources.starting = starts_at_once_max - 1;
+             hosts[0].resources.starting_priority = 0;
          },
          "vm1->n1"},
         {"maintenance",
@@ -87,10 +89,16 @@ TEST_CASE("placement: where one VM goes") {
              guests.accept(VmTargetSet{uuid(1), TargetRole::running, id(3)});
          },
          "vm1->n3"},
-        {"elsewhere, if that one has no memory",
+        {"even if that one has no free memory",
          [](VmsTold& guests, auto& hosts) {
              guests.accept(VmTargetSet{uuid(1), TargetRole::running, id(3)});
              hosts[2] = host(3, 0);
+         },
+         "vm1->n3"},
+        {"elsewhere, if that one is not ready",
+         [](VmsTold& guests, auto& hosts) {
+             guests.accept(VmTargetSet{uuid(1), TargetRole::running, id(3)});
+             hosts[2].resources.ready = false;
          },
          "vm1->n1"},
         {"it is to stay stopped",
@@ -120,10 +128,16 @@ TEST_CASE("placement: where one VM goes") {
              hosts[2].resources.copies = {uuid(1)};
          },
          "vm1->n3"},
-        {"there, or nowhere",
+        {"even in maintenance",
          [](VmsTold& guests, auto& hosts) {
              hosts[2].resources.copies = {uuid(1)};
              guests.told.accept(MaintenanceSet{id(3), Maintenance::on});
+         },
+         "vm1->n3"},
+        {"there, or nowhere",
+         [](VmsTold& guests, auto& hosts) {
+             hosts[2].resources.copies = {uuid(1)};
+             condemn(guests.told);
          },
          "vm1 no-node"},
     };

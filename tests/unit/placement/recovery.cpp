@@ -79,8 +79,6 @@ TEST_CASE("recovery: a host whose storage hangs is fenced") {
         cluster.told.accept(
             Acquitted{id(3), cluster.told.state.member(id(3))->condemnation->index});
         CHECK(cluster.told.state.fences.empty());
-        CHECK(cluster.recover().starts_with(unfenced + "n3 has had an order"));
-        cluster.wall += 600;
         CHECK(cluster.recover() == "fence");
     }
     SUBCASE("not if a healthy VM cannot leave") {

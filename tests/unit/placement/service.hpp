@@ -1,4 +1,4 @@
-// A cluster  whose hosts report findings, for the tests of recovery, order and wishes.
+// A cluster whose hosts report findings, for the tests of recovery, order and wishes.
 #pragma once
 
 #include "heartbeat/core/cluster/service_options.hpp"
