@@ -254,6 +254,14 @@ void name_start_obstacles(const placement::Hosts& hosts, wire::DesiredState& des
     }
 }
 
+/// The kind under which a guard of 0.5 reports a failure in wire::guard_opening_version. It may
+/// report the same failure under its true kind before or after that.
+VmFailure::What opening_kind(VmFailure::What what) {
+    using What = VmFailure::What;
+    if (is_failed_start(what)) return What::start_failed;
+    return what == What::shut_down ? What::crashed : what;
+}
+
 }  // namespace
 
 const GuardedVm* owned_here(const GuardedVms& vms, const VmUuid& uuid, std::uint64_t epoch,
@@ -441,8 +449,8 @@ std::optional<VmFailed> failure_of(const GuardedVms& vms, const wire::VmFailureR
     const GuardedVm* vm = owned_here(vms, failure.uuid, failure.epoch, here);
     if (vm == nullptr) return std::nullopt;
     const auto is_it = [&](const VmFailure& recorded) {
-        return recorded.what == failure.what && recorded.epoch == vm->epoch &&
-               recorded.wall_seconds == failure.wall_seconds;
+        return opening_kind(recorded.what) == opening_kind(failure.what) &&
+               recorded.epoch == vm->epoch && recorded.wall_seconds == failure.wall_seconds;
     };
     if (std::any_of(vm->failures.begin(), vm->failures.end(), is_it)) return std::nullopt;
     return VmFailed{vm->uuid,  vm->owner->member, vm->owner->incarnation,

@@ -240,4 +240,21 @@ TEST_CASE("duties: a failure is told of the ownership that stands") {
     CHECK_FALSE(failure_of(told.vms(), failure, n1));
 }
 
+TEST_CASE("duties: a failure counts once if a guard of 0.5 reports it under two kinds") {
+    using What = VmFailure::What;
+    const auto is_new = [](What recorded, What reported) {
+        VmsTold told = with_one();
+        told.accept(given(1, 1));
+        told.accept(failed(1, 1, 1000, recorded));
+        const wire::VmFailureReport failure{
+            .number = 1, .uuid = uuid(1), .epoch = 1, .what = reported, .wall_seconds = 1000};
+        return failure_of(told.vms(), failure, n1).has_value();
+    };
+    CHECK_FALSE(is_new(What::shut_down, What::crashed));
+    CHECK_FALSE(is_new(What::crashed, What::shut_down));
+    CHECK_FALSE(is_new(What::missing_prerequisite, What::start_failed));
+    CHECK_FALSE(is_new(What::start_failed, What::missing_prerequisite));
+    CHECK(is_new(What::crashed, What::start_failed));
+}
+
 }  // namespace inquest::guests::duties_test
