@@ -67,8 +67,8 @@ target_link_libraries(fuzz_proxmox PRIVATE inquest_proxmox_config)
 
 fuzz_sources(readers heartbeat/cli commands/bmc_port commands/host_checks commands/proxmox_host
              commands/watchdog_checks setup/hardware)
-fuzz_sources(readers heartbeat/reboot_reason boot_id evidence power_records run_record wall)
-fuzz_sources(readers heartbeat/health code)
+fuzz_sources(readers heartbeat/reboot_reason boot_id evidence power_records run_record)
+fuzz_sources(readers heartbeat base/wall/wall health/code)
 fuzz_sources(readers vmguard/ceph/rules own_client)
 fuzz_sources(readers netmon hca port_readings)
 fuzz_sources(readers vmguard migration/tls_files storage/block_device storage/host_memory
