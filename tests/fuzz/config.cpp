@@ -47,7 +47,7 @@ void check_duration(Input input) {
 }
 
 void check_since(Input input) {
-    const auto back = cli::parse_since(input, cli::Wall(std::chrono::years(57)));
+    const auto back = cli::parse_since(input, Wall(std::chrono::years(57)));
     INQUEST_ASSERT(back ? *back >= Duration::zero() : !back.error().empty());
 }
 
