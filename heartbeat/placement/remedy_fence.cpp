@@ -44,9 +44,6 @@ std::string why_no_fence_follows(const ClusterState& state, const AgreedMember& 
                                  std::int64_t wall_seconds) {
     if (!can_self_fence(member) && check_fence_devices(member) != EntryRefusal::none)
         return member.name + " has no fence device";
-    if (check_lost_storage(state, lost_storage_condemnation(state, member, wall_seconds)) ==
-        EntryRefusal::too_soon)
-        return member.name + " has had an order to be fenced within the last 10 minutes";
     const std::uint64_t own = member.condemnation ? member.condemnation->index : 0;
     const bool is_limited = is_storm_active(state, own, wall_seconds, std::nullopt) ||
                             are_storage_fences_limited(state, member, wall_seconds);
