@@ -1,5 +1,7 @@
 #include "vmguard/screenshots.hpp"
 
+#include <fmt/chrono.h>
+
 #include <algorithm>
 #include <cctype>
 #include <vector>
