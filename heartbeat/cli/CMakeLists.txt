@@ -7,10 +7,9 @@ add_subdirectory(commands)
 add_subdirectory(drill)
 add_subdirectory(import)
 add_subdirectory(setup)
-add_subdirectory(rollout)
 
 inquest_module(inquest_cli COLD
-               USES inquest_cli_drill inquest_cli_import inquest_cli_rollout inquest_netconsole
+               USES inquest_cli_drill inquest_cli_import inquest_cli_setup inquest_netconsole
                LIBS PkgConfig::SODIUM nlohmann_json::nlohmann_json CLI11::CLI11 fmt::fmt
                PROGRAM inquest)
 inquest_link_first(inquest inquest_cli_text)

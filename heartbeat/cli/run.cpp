@@ -20,7 +20,7 @@
 #include "heartbeat/cli/doctor.hpp"
 #include "heartbeat/cli/drill/drill.hpp"
 #include "heartbeat/cli/import/import.hpp"
-#include "heartbeat/cli/rollout/rollout.hpp"
+#include "heartbeat/cli/setup/setup.hpp"
 #include "heartbeat/cli/text/config_keys_text.hpp"
 #include "heartbeat/cli/text/event_text.hpp"
 #include "heartbeat/cli/text/explain_text.hpp"
@@ -193,7 +193,7 @@ wire::Exit dispatch(const Command& command) {
         case Verb::config_check: return run_config_check(command);
         case Verb::config_keys: return run_config_keys(command);
         case Verb::doctor: return run_doctor(command);
-        case Verb::setup: return rollout::run_setup(command, run);
+        case Verb::setup: return setup::run_setup(command, run);
         case Verb::drill: return drill::run_drill(command);
         case Verb::import_proxmox: return importing::run_proxmox(command);
         case Verb::import_pacemaker: return importing::run_pacemaker(command);

@@ -66,7 +66,7 @@ fuzz_sources(proxmox vmguard/proxmox qmp_message)
 target_link_libraries(fuzz_proxmox PRIVATE inquest_proxmox_config)
 
 fuzz_sources(readers heartbeat/cli commands/bmc_port commands/host_checks commands/proxmox_host
-             commands/watchdog_checks setup/hardware)
+             commands/watchdog_checks setup/steps/hardware)
 fuzz_sources(readers heartbeat/reboot_reason boot_id evidence power_records run_record)
 fuzz_sources(readers heartbeat base/wall/wall health/code)
 fuzz_sources(readers vmguard/ceph/rules own_client)
@@ -97,7 +97,7 @@ fuzz_sources(timeline tests/sim/story event_reader fence_levels header_lines mar
 fuzz_sources(timeline tests/sim/world vms_startup)
 fuzz_sources(timeline vmguard/proxmox/config startup)
 
-fuzz_sources(user_files heartbeat/cli setup/answers vm_file/format
+fuzz_sources(user_files heartbeat/cli setup/steps/answers vm_file/format
              vm_file/keys)
 target_link_libraries(fuzz_user_files PRIVATE reply_reader inquest_vm_options)
 

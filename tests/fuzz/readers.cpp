@@ -4,7 +4,7 @@
 #include "heartbeat/cli/commands/host_checks.hpp"
 #include "heartbeat/cli/commands/proxmox_host.hpp"
 #include "heartbeat/cli/commands/watchdog_checks.hpp"
-#include "heartbeat/cli/setup/hardware.hpp"
+#include "heartbeat/cli/setup/steps/hardware.hpp"
 #include "heartbeat/reboot_reason/evidence.hpp"
 #include "netmon/port_readings.hpp"
 #include "tests/fuzz/formats.hpp"

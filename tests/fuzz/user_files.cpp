@@ -1,5 +1,5 @@
 // The files of `setup --answers` and `vm apply`.
-#include "heartbeat/cli/setup/answers.hpp"
+#include "heartbeat/cli/setup/steps/answers.hpp"
 #include "heartbeat/cli/vm_file/format.hpp"
 #include "heartbeat/vm_options/options.hpp"
 #include "tests/fuzz/formats.hpp"

@@ -1,5 +1,6 @@
+add_subdirectory(steps)
+add_subdirectory(plan)
+
 inquest_module(inquest_cli_setup COLD
-               USES inquest_cli_commands inquest_netconsole inquest_netmon
+               USES inquest_cli_setup_plan
                LIBS nlohmann_json::nlohmann_json fmt::fmt)
-# At -Og, g++ 12 wrongly reports uninitialised members inside <regex>.
-target_compile_options(inquest_cli_setup PRIVATE ${INQUEST_WARM})

@@ -1,7 +1,7 @@
 // `inquest status` names each fault once, and the screens fit a terminal of 80 columns.
 #include "heartbeat/cli/text/health_text.hpp"
 
-#include "heartbeat/cli/setup/shared_advice.hpp"
+#include "heartbeat/cli/setup/steps/shared_advice.hpp"
 #include "heartbeat/cli/text/codes_text.hpp"
 #include "heartbeat/cli/text/event_text.hpp"
 #include "heartbeat/cli/text/nodes_text.hpp"

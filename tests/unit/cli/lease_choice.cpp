@@ -1,5 +1,5 @@
 // The lease that the wizard proposes.
-#include "heartbeat/cli/setup/lease_choice.hpp"
+#include "heartbeat/cli/setup/steps/lease_choice.hpp"
 
 #include "heartbeat/core/settings/digest.hpp"
 #include "heartbeat/core/settings/fence_text.hpp"

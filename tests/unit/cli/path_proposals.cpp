@@ -1,8 +1,8 @@
 // The paths that `inquest setup` proposes for the hardware that it finds.
-#include "heartbeat/cli/setup/path_proposals.hpp"
+#include "heartbeat/cli/setup/steps/path_proposals.hpp"
 
 #include "heartbeat/cli/commands/bmc_port.hpp"
-#include "heartbeat/cli/setup/leg_paths.hpp"
+#include "heartbeat/cli/setup/steps/leg_paths.hpp"
 #include "netmon/bonds.hpp"
 #include "tests/unit/cli/board.hpp"
 #include "tests/unit/netmon/drivers.hpp"

@@ -1,5 +1,5 @@
 // The fencing levels that the wizard proposes.
-#include "heartbeat/cli/setup/steps.hpp"
+#include "heartbeat/cli/setup/steps/steps.hpp"
 
 #include <doctest/doctest.h>
 

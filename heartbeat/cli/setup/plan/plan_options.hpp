@@ -1,0 +1,36 @@
+// The plan's choices between yes and no: which of them apply, and what is proposed. Pure.
+#pragma once
+
+#include "heartbeat/cli/setup/plan/plan.hpp"
+
+namespace inquest::cli::setup {
+
+struct Option {
+    std::string key;  ///< of the wizard's answer
+    Topic topic = Topic::nodes;
+    std::string label{};
+    std::string explanation{};  ///< for whoever changes its line
+    bool was_on = false;
+    bool is_on = false;
+    bool is_fixed = false;  ///< it is on, and the wizard cannot take it back
+    Names left_out{};       ///< members that lack it, and stay so
+};
+
+std::vector<Option> options_of(const Plan& plan);
+
+/// False also if the option does not apply.
+bool is_on(const Plan& plan, const std::string& key);
+
+/// The option by which the person trusts it. The mux has a risk that the others lack.
+std::string trust_key(const Watchdog& watchdog);
+
+/// True if the other nodes will rely on this node's watchdog.
+bool watchdog_counts(const Plan& plan, const PlannedNode& node);
+
+Timing timing_of(const Plan& plan);
+
+/// What speaks against arming; empty: nothing.
+std::string arming_gap(const Plan& plan);
+bool ends_armed(const Plan& plan);
+
+}  // namespace inquest::cli::setup

@@ -1,0 +1,167 @@
+#include "heartbeat/cli/setup/plan/plan_paths.hpp"
+
+#include "heartbeat/cli/setup/steps/path_proposals.hpp"
+#include "heartbeat/config/here.hpp"
+
+#include <algorithm>
+
+namespace inquest::cli::setup {
+namespace {
+
+/// How well a network fits the path on which another node has the address `known`; 0: not at all.
+int fit_of(const Network& network, const PlannedPath& path, const std::string& known) {
+    if (path.kind == PathKind::disk ||
+        network.address.starts_with("dev:") != (path.kind == PathKind::l2))
+        return 0;
+    if (path.kind == PathKind::l2)
+        return network.address == known ? 2 : network.name == path.name ? 1 : 0;
+    if (config::is_in_subnet({network.device, network.address, network.netmask}, known))
+        return network.is_recommended ? 3 : 2;
+    // The addresses of a routed mesh have no common subnet.
+    return network.name.starts_with("mesh-") && guess_address(network.address, known) == known ? 1
+                                                                                               : 0;
+}
+
+bool has_address(const Keys& addresses, const std::string& address) {
+    return std::ranges::any_of(addresses, [&](const auto& one) { return one.second == address; });
+}
+
+void place_on_path(PlannedNode& node, const PlannedPath& path, const std::string& known) {
+    int best = 0;
+    for (const Network& network : node.facts.networks) {
+        const int fit = fit_of(network, path, known);
+        if (fit <= best || has_address(node.addresses, network.address)) continue;
+        best = fit;
+        node.addresses[path.name] = network.address;
+    }
+}
+
+void place_new_nodes(Plan& plan, const PlannedPath& path) {
+    const Keys known = addresses_on(plan, path.name);
+    for (PlannedNode& node : plan.nodes) {
+        if (node.is_new() && !known.empty() && !node.addresses.contains(path.name))
+            place_on_path(node, path, known.begin()->second);
+    }
+}
+
+void propose_path(Plan& plan, const Network& network) {
+    const PathKind ip_kind = network.is_rdma ? PathKind::rdma : PathKind::udp;
+    PlannedPath path{network.name, network.address.starts_with("dev:") ? PathKind::l2 : ip_kind,
+                     network.fate};
+    plan.nodes.front().addresses[path.name] = network.address;
+    place_new_nodes(plan, path);
+    path.is_used = network.is_recommended && addresses_on(plan, path.name).size() > 1;
+    plan.paths.push_back(path);
+}
+
+std::vector<PathProposal> used_as_proposals(const Plan& plan) {
+    std::vector<PathProposal> used;
+    for (const PlannedPath& path : plan.paths) {
+        if (path.is_used)
+            used.push_back({path.name, path.kind == PathKind::rdma ? "rdma:" : "", path.fate, ""});
+    }
+    return used;
+}
+
+void connect_member(const PlannedNode& node, ClusterState& state) {
+    std::erase_if(state.members, [&](const AgreedMember& one) { return one.name == node.name(); });
+    state.newest_id = state.next_id();
+    AgreedMember member{.id = state.newest_id,
+                        .name = node.name(),
+                        .votes = Vote::yes,
+                        .join_state = AgreedMember::JoinState::joined};
+    for (std::size_t path = 0; path < state.paths.size(); ++path) {
+        if (const auto own = node.addresses.find(state.paths[path].name);
+            own != node.addresses.end())
+            member.addresses.push_back({PathId(static_cast<std::uint8_t>(path)), own->second});
+    }
+    state.members.push_back(std::move(member));
+}
+
+}  // namespace
+
+void plan_paths(Plan& plan) {
+    for (const AgreedPath& path : plan.state.paths) {
+        if (path.admin == Switched::off) continue;
+        plan.paths.push_back({path.name, path.kind, path.fate});
+        place_new_nodes(plan, plan.paths.back());
+    }
+    if (plan.state.founded()) return;
+    for (const Network& network : plan.nodes.front().facts.networks) propose_path(plan, network);
+}
+
+Keys addresses_on(const Plan& plan, const std::string& path) {
+    Keys all;
+    for (const AgreedMember& member : plan.state.members) {
+        for (const PathAddress& one : member.addresses) {
+            if (plan.state.paths.at(one.path.value).name == path) all[member.name] = one.address;
+        }
+    }
+    for (const PlannedNode& node : plan.nodes) {
+        if (node.is_new()) all.erase(node.name());
+        if (node.addresses.contains(path)) all[node.name()] = node.addresses.at(path);
+    }
+    return all;
+}
+
+std::string free_slot(const Plan& plan, const std::string& path) {
+    const Keys taken = addresses_on(plan, path);
+    int slot = 1;
+    while (has_address(taken, "slot-" + std::to_string(slot))) ++slot;
+    return "slot-" + std::to_string(slot);
+}
+
+Names cards_of_unknown_switches(const Plan& plan) {
+    const auto used = used_as_proposals(plan);
+    Names names;
+    if (plan.state.founded() || !may_have_two_switches(used)) return names;
+    for (const PathProposal& path : used) {
+        if (!is_switched_ethernet(path)) continue;
+        const Network& own =
+            *std::ranges::find(plan.nodes.front().facts.networks, path.name, &Network::name);
+        for (const std::string& card : own.cards.empty() ? Names{own.device} : own.cards) {
+            if (std::ranges::count(names, card) == 0) names.push_back(card);
+        }
+    }
+    return names;
+}
+
+void share_one_switch(Plan& plan) {
+    auto used = used_as_proposals(plan);
+    put_on_one_switch(used);
+    for (const PathProposal& path : used)
+        std::ranges::find(plan.paths, path.name, &PlannedPath::name)->fate = path.fate;
+}
+
+bool has_one_switch(const Plan& plan) {
+    std::set<std::string> fates;
+    for (const PathProposal& path : used_as_proposals(plan)) fates.insert(path.fate);
+    return fates.size() == 1 && !may_span_switches(*fates.begin());
+}
+
+ClusterState wired_state(const Plan& plan) {
+    ClusterState state = plan.state;
+    for (const PlannedPath& path : plan.paths) {
+        if (path.is_used && !plan.state.founded())
+            state.paths.push_back({path.name, path.kind, path.fate});
+    }
+    for (const PlannedNode& node : plan.nodes) {
+        if (node.is_new()) connect_member(node, state);
+    }
+    return state;
+}
+
+std::string panic_obstacle(const Plan& plan, const PlannedNode& node) {
+    std::string first;
+    for (const PlannedPath& path : plan.paths) {
+        if (!path.is_used || !is_ip(path.kind)) continue;
+        const auto network = std::ranges::find(
+            node.facts.networks, addresses_on(plan, path.name)[node.name()], &Network::address);
+        if (network == node.facts.networks.end()) continue;
+        if (network->panic_obstacle.empty()) return "";
+        if (first.empty()) first = network->panic_obstacle;
+    }
+    return first.empty() ? "no interface of its IP paths was found" : first;
+}
+
+}  // namespace inquest::cli::setup

@@ -1,0 +1,29 @@
+// Finds the networks that the nodes share, and each new node's address on them. Pure.
+#pragma once
+
+#include "heartbeat/cli/setup/plan/plan.hpp"
+
+namespace inquest::cli::setup {
+
+/// A new cluster gets its founder's networks as paths. Any other keeps its own.
+void plan_paths(Plan& plan);
+
+/// By node, after the plan; also those of members that were not reached.
+Keys addresses_on(const Plan& plan, const std::string& path);
+
+std::string free_slot(const Plan& plan, const std::string& path);
+
+/// The ports of the used Ethernet paths, if only a person can tell whether they share a switch.
+Names cards_of_unknown_switches(const Plan& plan);
+void share_one_switch(Plan& plan);
+
+/// True if all used paths end at one switch.
+bool has_one_switch(const Plan& plan);
+
+/// The cluster's state with the plan's members, paths and addresses.
+ClusterState wired_state(const Plan& plan);
+
+/// Why none of the node's paths could carry a panic message. Empty: one can.
+std::string panic_obstacle(const Plan& plan, const PlannedNode& node);
+
+}  // namespace inquest::cli::setup

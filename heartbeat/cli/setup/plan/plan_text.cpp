@@ -1,0 +1,214 @@
+#include "heartbeat/cli/setup/plan/plan_text.hpp"
+
+#include "heartbeat/cli/setup/plan/plan_firewall.hpp"
+#include "heartbeat/cli/setup/plan/plan_forecast.hpp"
+#include "heartbeat/cli/setup/plan/plan_options.hpp"
+#include "heartbeat/cli/setup/plan/plan_paths.hpp"
+#include "heartbeat/cli/setup/steps/answers.hpp"
+#include "heartbeat/cli/setup/steps/bmc_login.hpp"
+#include "heartbeat/cli/text/forecast_text.hpp"
+#include "heartbeat/cli/text/reply.hpp"
+#include "heartbeat/cli/text/screen.hpp"
+#include "heartbeat/config/host_config.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cmath>
+
+namespace inquest::cli::setup {
+namespace {
+
+/// Each row is a list of phrases, and wraps between them.
+using Rows = std::vector<Names>;
+
+constexpr std::size_t plan_columns = 79, title_columns = 12;
+
+std::string titled(std::string title, const Rows& rows) {
+    std::string shown;
+    for (Names row : rows) {
+        if (row.empty()) continue;
+        for (std::string& phrase : row)
+            phrase = clean(phrase) + (&phrase == &row.back() ? "" : ";");
+        const std::string lead = padded(title, title_columns);
+        const bool fits = std::ranges::all_of(row, [](const std::string& phrase) {
+            return columns(phrase) <= plan_columns - title_columns;
+        });
+        shown += fits ? paragraph_of(lead, row, plan_columns)
+                      : paragraph(lead, join(row, " "), plan_columns);
+        title.clear();
+    }
+    return shown;
+}
+
+std::string topic_text(const Plan& plan, Topic topic, const char* title, Rows rows) {
+    Names on, off;
+    for (const Option& option : options_of(plan)) {
+        if (option.topic != topic) continue;
+        (option.is_on ? on : off)
+            .push_back(
+                (option.is_on ? "" : "do not ") + option.label +
+                (option.left_out.empty() ? "" : " (not on " + join(option.left_out, ", ") + ")"));
+    }
+    on.insert(on.end(), off.begin(), off.end());
+    if (rows.empty() && on.empty()) on = {"nothing to set up"};
+    rows.push_back(on);
+    return titled(fmt::format("{} {}", static_cast<int>(topic), title), rows);
+}
+
+/// "n1, n2: this", "n3: that"
+template <typename Describe>
+Names by_node(const Plan& plan, Describe describe) {
+    std::map<std::string, Names> groups;
+    for (const PlannedNode& node : plan.nodes) groups[describe(node)].push_back(node.name());
+    Names phrases;
+    for (auto& [what, names] : groups) {
+        std::ranges::sort(names);
+        phrases.push_back(join(names, ", ") + ": " + what);
+    }
+    std::ranges::sort(phrases);
+    return phrases;
+}
+
+Names node_phrases(const Plan& plan) {
+    Names phrases = by_node(plan, [](const PlannedNode& node) {
+        if (node.entry == PlannedNode::Entry::replaces) return "REPLACES the member of that name";
+        if (node.is_new()) return "new";
+        return node.facts.state ? "in the cluster" : "in the cluster, inquestd is started";
+    });
+    if (!plan.unreached.empty())
+        phrases.push_back(
+            fmt::format("{}: NOT reached, left as is", fmt::join(plan.unreached, ", ")));
+    return phrases;
+}
+
+/// "192.0.2.1 .2 .3"
+std::string short_addresses(const Keys& addresses) {
+    Names shown;
+    std::string last;
+    for (const auto& [node, address] : addresses) {
+        const std::size_t stem = address.find_last_of(".:");
+        const bool is_leg = address.starts_with("dev:");
+        if (is_leg && address == last) continue;
+        const bool is_alike =
+            !is_leg && stem != std::string::npos && last.starts_with(address.substr(0, stem + 1));
+        shown.push_back(is_alike ? address.substr(stem) : address);
+        last = address;
+    }
+    return join(shown, " ");
+}
+
+Names path_phrases(const Plan& plan, const PlannedPath& path) {
+    const Keys addresses = addresses_on(plan, path.name);
+    Names phrases{
+        fmt::format("{:5} through {:6} {}", path.name, path.fate, short_addresses(addresses))};
+    for (const Network& network : plan.nodes.front().facts.networks) {
+        const auto own = addresses.find(plan.nodes.front().name());
+        if (is_ip(path.kind) && own != addresses.end() && own->second == network.address)
+            phrases.front() += " (" + network.device + ")";
+    }
+    for (const PlannedNode& node : plan.nodes) {
+        if (!addresses.contains(node.name())) phrases.push_back("NOT on " + node.name());
+    }
+    return phrases;
+}
+
+Rows path_rows(const Plan& plan) {
+    Rows rows;
+    for (const PlannedPath& path : plan.paths) {
+        if (path.is_used)
+            rows.push_back(path_phrases(plan, path));
+        else if (path.kind == PathKind::rdma)
+            rows.push_back({path.name + " (InfiniBand) is NOT used"});
+    }
+    return rows.empty() ? Rows{Names{"none found"}} : rows;
+}
+
+std::string bmc_phrase(const Plan& plan, const PlannedNode& node) {
+    if (!will_have_power_device(plan, node)) return "NO BMC";
+    if (!node.gets_bmc()) {
+        const FenceDevice& device = *power_device(plan, node);
+        const std::string host = option_of(device, "ip");
+        const std::string port = option_of(device, "ipport");
+        const bool is_usual = port.empty() || port == usual_port(device);
+        return device.name +
+               (host.empty() ? "" : " at " + host + (is_usual ? "" : " port " + port));
+    }
+    const std::string& address = node.bmc.at("bmc.address");
+    const bool is_other = !node.facts.bmc.empty() && node.facts.bmc != host_and_port(address).first;
+    return (power_device(plan, node) == nullptr ? "BMC " : "CHANGES to BMC ") + address +
+           (is_other ? " (but it REPORTS " + node.facts.bmc + ")" : "");
+}
+
+std::string watchdog_phrase(const PlannedNode& node) {
+    const Watchdog& chosen = node.watchdog;
+    if (chosen.name == "none") return "NONE, so no guarded VM runs there";
+    if (chosen.needs_trust) return chosen.name;
+    return chosen.name + (chosen.counts ? " (trusted)" : " (not trusted)");
+}
+
+Names message_phrases(const Plan& plan) {
+    Names phrases;
+    for (const NotifyTarget& target : plan.state.notify_targets)
+        phrases.push_back("the target " + target.name);
+    if (plan.messages.contains("notify_proxmox"))
+        phrases.emplace_back("through Proxmox VE's notifications");
+    if (plan.messages.contains("notify.mail"))
+        phrases.push_back("mail to " + plan.messages.at("notify.mail") + " by " +
+                          plan.messages.at("notify.smtp"));
+    if (!plan.messages.empty()) phrases.emplace_back("one test message");
+    return phrases.empty() ? Names{"NONE: nobody is told of a failure"} : phrases;
+}
+
+Names arming_phrases(const Plan& plan) {
+    if (plan.state.armed == Armed::yes) return {"the cluster stays armed"};
+    const std::string gap = arming_gap(plan);
+    if (!ends_armed(plan))
+        return {"NO, the cluster only observes" + (gap.empty() ? "" : ": " + gap)};
+    return {gap.empty() ? "yes: a lost node is fenced, and its guarded VMs restart elsewhere"
+                        : "yes, although " + gap};
+}
+
+/// To a tenth, as inquestd reports it. Nothing: the VMs of some node stay down.
+std::optional<double> slowest_seconds(const forecast::Forecast& all, forecast::Fault fault) {
+    Duration slowest{};
+    for (const forecast::NodeForecast& node : all.nodes) {
+        const std::optional<Duration> length = node.after(fault).length;
+        if (!length) return std::nullopt;
+        slowest = std::max(slowest, *length);
+    }
+    return std::round(std::chrono::duration<double>(slowest).count() * 10) / 10;
+}
+
+Names forecast_phrases(const Plan& plan) {
+    const forecast::Forecast all = planned_forecast(plan);
+    Names phrases;
+    for (const forecast::Fault fault : forecast::all_faults)
+        phrases.push_back(title_of_fault(api::Word<api::ForecastFault>(word(fault))) + ": " +
+                          outage_length(slowest_seconds(all, fault)));
+    const bool is_on_ceph = is_on(plan, "ceph") && plan.state.vms.list.empty();
+    phrases.front().insert(0, is_on_ceph ? "VMs on Ceph restart after " : "VMs restart after ");
+    phrases.emplace_back("later with slow devices");
+    return phrases;
+}
+
+}  // namespace
+
+std::string plan_text(const Plan& plan) {
+    const auto bmc = [&](const PlannedNode& node) { return bmc_phrase(plan, node); };
+    return fmt::format("== Plan for the {}cluster {}\n", plan.state.founded() ? "" : "new ",
+                       plan.cluster) +
+           topic_text(plan, Topic::nodes, "Nodes", {node_phrases(plan)}) +
+           topic_text(plan, Topic::paths, "Paths", path_rows(plan)) +
+           topic_text(plan, Topic::fencing, "Fencing", {by_node(plan, bmc)}) +
+           topic_text(plan, Topic::watchdogs, "Watchdogs", {by_node(plan, watchdog_phrase)}) +
+           topic_text(plan, Topic::recovery, "Recovery", {}) +
+           topic_text(plan, Topic::guests, "VMs", {}) +
+           topic_text(plan, Topic::messages, "Messages", {message_phrases(plan)}) +
+           topic_text(plan, Topic::firewall, "Firewall", {firewall_phrases(plan)}) +
+           topic_text(plan, Topic::arming, "Arming", {arming_phrases(plan)}) +
+           titled("  Forecast", {forecast_phrases(plan)});
+}
+
+}  // namespace inquest::cli::setup

@@ -1,0 +1,124 @@
+#include "heartbeat/cli/setup/steps/fence_passwords.hpp"
+
+#include "heartbeat/cli/setup/steps/bmc_login.hpp"
+#include "heartbeat/cli/setup/steps/steps.hpp"
+#include "heartbeat/config/ceph_device.hpp"
+#include "heartbeat/core/cluster/fence_planning.hpp"
+
+#include <algorithm>
+#include <set>
+#include <system_error>
+
+namespace inquest::cli::setup {
+namespace {
+
+void ask_if_missing(const Session& session, const config::HostConfig& host,
+                    const FenceDevice& device) {
+    const bool is_needed = is_bmc(device) && has_agent(device.agent) && !device.secrets.empty() &&
+                           (may_run_device(device, host.self) || is_left_out(device, host));
+    if (is_needed && !std::filesystem::exists(secrets_file(session, device)))
+        ask_password(session, device, password_key(device), "later");
+}
+
+}  // namespace
+
+/// fence_ceph comes with Inquest, and needs ceph-common.
+bool has_agent(const std::string& agent) {
+    if (agent == config::ceph_agent) return std::filesystem::exists("/usr/bin/ceph");
+    return std::filesystem::exists("/usr/sbin/" + agent);
+}
+
+std::filesystem::path secrets_file(const Session& session, const FenceDevice& device) {
+    return session.command.etc / "fence" / device.secrets;
+}
+
+std::string password_key(const FenceDevice& device) {
+    return device.secrets == common_secrets ? "bmc.password" : "password." + device.secrets;
+}
+
+bool ask_password(const Session& session, const FenceDevice& device, const std::string& key,
+                  const char* proposal) {
+    const std::string password = session.ask(
+        {key, "Password of " + (device.secrets == common_secrets ? "the BMCs" : device.name),
+         proposal});
+    if (password == proposal) return false;
+    write_secrets(session, device, "password=" + password + "\n");
+    return true;
+}
+
+bool is_bmc(const FenceDevice& device) {
+    return device.agent == ipmi_agent || device.agent == redfish_agent;
+}
+
+bool is_left_out(const FenceDevice& device, const config::HostConfig& host) {
+    const auto& members = host.cluster.members;
+    const MemberConfig& self = host.member(host.self);
+    return device.name.starts_with("bmc-") && !may_run_device(device, self.id) &&
+           self.role != Role::witness && self.fence.levels.empty() &&
+           std::any_of(members.begin(), members.end(),
+                       [](const MemberConfig& one) { return one.role == Role::witness; });
+}
+
+void write_secrets(const Session& session, const FenceDevice& device, const std::string& text) {
+    const std::filesystem::path file = secrets_file(session, device);
+    if (std::filesystem::create_directory(file.parent_path()))
+        std::filesystem::permissions(file.parent_path(), std::filesystem::perms::owner_all);
+    write(file, text, files::Readers::owner);
+}
+
+std::optional<bool> has_common_password(const ClusterState& state) {
+    std::set<bool> kinds;
+    for (const FenceDevice& device : state.devices) {
+        if (is_bmc(device) && (device.secrets == common_secrets || device.secrets == device.name))
+            kinds.insert(device.secrets == common_secrets);
+    }
+    if (kinds.size() != 1) return std::nullopt;
+    return *kinds.begin();
+}
+
+std::vector<FenceDevice> ask_fence_passwords(const Session& session) {
+    const config::HostConfig host = session.host();
+    for (const FenceDevice& device : host.cluster.devices) ask_if_missing(session, host, device);
+    return host.cluster.devices;
+}
+
+void ask_newer_passwords(const Session& session, const std::vector<FenceDevice>& asked) {
+    const config::HostConfig host = session.host();
+    for (const FenceDevice& device : session.state().devices) {
+        if (std::ranges::count(asked, device.secrets, &FenceDevice::secrets) == 0 &&
+            (session.is_at_terminal() || session.has_answer("password." + device.secrets)))
+            ask_if_missing(session, host, device);
+    }
+}
+
+void ask_coming_passwords(const Session& session) {
+    const ClusterState state = session.state();
+    const bool asks = session.is_at_terminal() && has_common_password(state) == false;
+    for (const AgreedMember& member : state.members) {
+        const FenceDevice device{.name = bmc_name(member), .secrets = bmc_name(member)};
+        if (member.role == Role::witness ||
+            std::ranges::count(state.devices, device.secrets, &FenceDevice::secrets) > 0)
+            continue;
+        const bool is_invited = member.join_state == AgreedMember::JoinState::invited;
+        if ((asks && is_invited) || session.has_answer(password_key(device)))
+            ask_password(session, device, password_key(device),
+                         std::filesystem::exists(secrets_file(session, device)) ? "keep" : "later");
+    }
+}
+
+bool lacks_password(const Session& session, const config::HostConfig& host,
+                    const api::FenceProbe& probe) {
+    const auto device = std::ranges::find(host.cluster.devices, probe.device, &FenceDevice::name);
+    if (device == host.cluster.devices.end() || !is_bmc(*device) || device->secrets.empty())
+        return false;
+    if (probe.from == host.member(host.self).name)
+        return !std::filesystem::exists(secrets_file(session, *device));
+    // Of another node there is only the text of fence/secrets_file.cpp.
+    const auto misses = [&](const std::string& path) {
+        const auto error = std::make_error_code(std::errc::no_such_file_or_directory);
+        return probe.why.find(path + ": " + error.message()) != std::string::npos;
+    };
+    return probe.ready == false && (misses("/fence") || misses("/fence/" + device->secrets));
+}
+
+}  // namespace inquest::cli::setup

@@ -1,0 +1,131 @@
+#include "heartbeat/cli/setup/steps/host_firewall.hpp"
+
+#include "heartbeat/base/service/program_output.hpp"
+#include "heartbeat/cli/text/reply.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <arpa/inet.h>
+#include <array>
+#include <bit>
+#include <chrono>
+
+namespace inquest::cli::setup {
+namespace {
+
+using FirewallWords = std::vector<std::string>;
+
+/// Empty if the program fails or is missing.
+std::string firewall_answer(const FirewallWords& words) {
+    std::vector<const char*> call{"env", "LC_ALL=C", "LANGUAGE=C"};
+    for (const std::string& word : words) call.push_back(word.c_str());
+    const service::ProgramOutput output = service::output_of(call, std::chrono::minutes(1));
+    return output.has_failed ? "" : output.text.substr(0, output.text.find_last_not_of('\n') + 1);
+}
+
+bool is_ipv6_source(const std::string& source) { return source.find(':') != std::string::npos; }
+
+bool refuses_all_in(const Json& chain, const Json& rule) {
+    const auto is_same = [&](const char* key) { return text_of(rule, key) == text_of(chain, key); };
+    const auto has = [&](const char* statement) {
+        const Json& all = list_of(rule, "expr");
+        return std::any_of(all.begin(), all.end(),
+                           [&](const Json& one) { return one.contains(statement); });
+    };
+    return is_same("family") && is_same("table") &&
+           text_of(rule, "chain") == text_of(chain, "name") && (has("drop") || has("reject")) &&
+           !has("match") && !has("xt");
+}
+
+/// True if an input chain refuses whatever none of its rules accepts.
+bool is_nftables_closed() {
+    const Json ruleset =
+        Json::parse(firewall_answer({"nft", "-jt", "list", "ruleset"}), nullptr, false);
+    const Json& items = list_of(ruleset, "nftables");
+    return std::any_of(items.begin(), items.end(), [&](const Json& item) {
+        const Json& chain = object_of(item, "chain");
+        const auto closes = [&](const Json& one) {
+            return refuses_all_in(chain, object_of(one, "rule"));
+        };
+        return text_of(chain, "hook") == "input" &&
+               (text_of(chain, "policy") == "drop" ||
+                std::any_of(items.begin(), items.end(), closes));
+    });
+}
+
+std::vector<FirewallWords> ufw_commands(const PortOpening& opening) {
+    const std::string ports = fmt::format("{}", fmt::join(opening.ports, ","));
+    FirewallWords words{"ufw", "allow", "from", opening.source, "to",
+                        "any", "port",  ports,  "proto",        opening.protocol};
+    const std::string added = firewall_answer({"ufw", "show", "added"});
+    if (added.find(fmt::format("{}", fmt::join(words, " "))) != std::string::npos) return {};
+    words.insert(words.end(), {"comment", "Inquest"});
+    return {words};
+}
+
+std::string firewalld_zone(const PortOpening& opening) {
+    std::string zone = firewall_answer({"firewall-cmd", "--get-zone-of-source=" + opening.source});
+    if (zone.empty() && !opening.interface.empty())
+        zone = firewall_answer({"firewall-cmd", "--get-zone-of-interface=" + opening.interface});
+    return zone.empty() ? firewall_answer({"firewall-cmd", "--get-default-zone"}) : zone;
+}
+
+/// Both the running and the stored rules change, since a reload would drop others' unsaved rules.
+std::vector<FirewallWords> firewalld_commands(const PortOpening& opening) {
+    const std::string zone = "--zone=" + firewalld_zone(opening);
+    std::vector<FirewallWords> commands{FirewallWords{"firewall-cmd", zone},
+                                        FirewallWords{"firewall-cmd", "--permanent", zone}};
+    for (FirewallWords& words : commands) {
+        words.emplace_back("--list-rich-rules");
+        const std::string present = firewall_answer(words);
+        words.pop_back();
+        for (const std::uint16_t port : opening.ports) {
+            const std::string rule = fmt::format(
+                R"(rule family="ipv{}" source address="{}" port port="{}" protocol="{}" accept)",
+                is_ipv6_source(opening.source) ? 6 : 4, opening.source, port, opening.protocol);
+            if (present.find(rule) == std::string::npos) words.push_back("--add-rich-rule=" + rule);
+        }
+    }
+    std::erase_if(commands, [&](const FirewallWords& words) { return words.back() == zone; });
+    return commands;
+}
+
+}  // namespace
+
+std::string host_firewall() {
+    if (firewall_answer({"firewall-cmd", "--state"}) == "running") return "firewalld";
+    if (firewall_answer({"ufw", "status"}).starts_with("Status: active")) return "ufw";
+    return is_nftables_closed() ? plain_nftables : "";
+}
+
+std::string subnet_source(const std::string& address, const std::string& netmask) {
+    const int family = is_ipv6_source(address) ? AF_INET6 : AF_INET;
+    std::array<unsigned char, sizeof(in6_addr)> bytes{};
+    std::array<unsigned char, sizeof(in6_addr)> mask{};
+    if (::inet_pton(family, address.c_str(), bytes.data()) != 1 ||
+        ::inet_pton(family, netmask.c_str(), mask.data()) != 1)
+        return address;
+    int length = 0;
+    for (std::size_t i = 0; i < mask.size(); ++i) {
+        bytes[i] &= mask[i];
+        length += std::popcount(mask[i]);
+    }
+    if (length == (family == AF_INET ? 32 : 128)) return address;
+    std::array<char, INET6_ADDRSTRLEN> text{};
+    ::inet_ntop(family, bytes.data(), text.data(), INET6_ADDRSTRLEN);
+    return fmt::format("{}/{}", text.data(), length);
+}
+
+std::string nftables_rule(const PortOpening& opening) {
+    return fmt::format("{} saddr {} {} dport {{ {} }} accept",
+                       is_ipv6_source(opening.source) ? "ip6" : "ip", opening.source,
+                       opening.protocol, fmt::join(opening.ports, ", "));
+}
+
+std::vector<std::vector<std::string>> opening_commands(const std::string& firewall,
+                                                       const PortOpening& opening) {
+    return firewall == "ufw" ? ufw_commands(opening) : firewalld_commands(opening);
+}
+
+}  // namespace inquest::cli::setup

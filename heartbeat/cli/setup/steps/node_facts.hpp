@@ -1,0 +1,32 @@
+// What the steps would offer on this host, which may be bare. Asking changes nothing.
+#pragma once
+
+#include "heartbeat/cli/setup/steps/session.hpp"
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+namespace inquest::cli::setup {
+
+struct WatchdogOffer {
+    std::string name;     ///< as the answer `watchdog`
+    bool counts = false;  ///< it is trusted once `trust_watchdog` and `forbid_sleep` are yes
+    bool needs_sleep_masked = false;
+    Duration reset{};           ///< how long the other nodes wait beyond the lease
+    std::int64_t timeouts = 0;  ///< how often `reset` counts a timeout that the timing sets
+};
+
+/// A terminal's proposal comes first. `none` is not among them.
+std::vector<WatchdogOffer> watchdog_offers(const Timing& timing = Timing::founding());
+/// `counts` says whether it is trusted now.
+WatchdogOffer configured_watchdog(const config::WatchdogConfig& chosen,
+                                  const Timing& timing = Timing::founding());
+
+/// The name of a firewall that is on; empty: none.
+std::string active_firewall();
+/// True if that firewall has all rules that this node needs now. Pre: the node is a member.
+bool has_firewall_rules(const Session& session, const std::string& firewall);
+bool can_notify_proxmox();
+
+}  // namespace inquest::cli::setup

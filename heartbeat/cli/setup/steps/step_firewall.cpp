@@ -1,0 +1,233 @@
+// Offers rules for the firewall. Without them it passes only the answers to this node's own
+// datagrams, and drops panic messages and the keeper's heartbeats.
+#include "heartbeat/base/service/program_output.hpp"
+#include "heartbeat/cli/client/conversation.hpp"
+#include "heartbeat/cli/setup/steps/host_firewall.hpp"
+#include "heartbeat/cli/setup/steps/node_facts.hpp"
+#include "heartbeat/cli/setup/steps/step_page.hpp"
+#include "heartbeat/cli/setup/steps/steps.hpp"
+#include "heartbeat/cli/text/reply.hpp"
+#include "heartbeat/config/here.hpp"
+#include "heartbeat/config/migration_reader.hpp"
+#include "heartbeat/config/netconsole_reader.hpp"
+#include "heartbeat/config/proxmox_page.hpp"
+#include "vmguard/proxmox/config/survey.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <filesystem>
+#include <set>
+#include <sstream>
+#include <string>
+#include <vector>
+
+namespace inquest::cli::setup {
+namespace {
+
+struct FirewallRule {
+    std::string source;
+    std::string ports;
+    std::string protocol = "udp";
+};
+
+/// Perl's warnings may surround the one line of JSON.
+Json firewall_part(const char* path) {
+    const service::ProgramOutput output =
+        service::output_of({"pvesh", "get", path, "--output-format", "json"},
+                           std::chrono::minutes(1), service::Errors::kept);
+    std::istringstream lines(output.text);
+    std::string why = output.is_late ? "no answer within a minute" : "";
+    for (std::string said; std::getline(lines, said);) {
+        Json part = Json::parse(said, nullptr, false);
+        if (part.is_structured() && !output.has_failed) return part;
+        why += (why.empty() ? "" : " ") + said;
+    }
+    tell(fmt::format("warning: `pvesh get {}` has failed ({:.300}); check the firewall yourself.",
+                     path, why.empty() ? "it gives no reason" : why));
+    return Json::value_t::discarded;
+}
+
+/// An empty source stands for any.
+bool is_rule_among(const Json& present, const FirewallRule& rule) {
+    return std::any_of(present.begin(), present.end(), [&](const Json& one) {
+        return (rule.source.empty() || text_of(one, "source") == rule.source) &&
+               text_of(one, "dport") == rule.ports;
+    });
+}
+
+/// Its name for the plan; empty: it is off. It counts as on where pvesh does not say.
+std::string proxmox_firewall() {
+    std::error_code ignored;
+    if (!proxmox::is_installed() ||
+        !std::filesystem::exists("/etc/pve/firewall/cluster.fw", ignored))
+        return "";
+    const Json options = firewall_part("/cluster/firewall/options");
+    if (options.is_discarded()) return "Proxmox VE, whose pvesh fails";
+    return number_of(options, "enable").value_or(0) != 0 ? "Proxmox VE" : "";
+}
+
+std::set<std::uint16_t> udp_ports_on(const Session& session, const config::HostConfig& host,
+                                     PathId path) {
+    return {host.ports.at(path.value), firewall_bus_port,
+            config::netconsole_port(session.command.etc).value_or(config::netconsole_port_default)};
+}
+
+/// An invited host adds its own rules as it joins. Until then its address may be a typing mistake.
+bool adds_own_rules(const AgreedMember* member) {
+    return member != nullptr && member->role != Role::witness &&
+           member->join_state == AgreedMember::JoinState::invited;
+}
+
+/// Each address of a member gets its own rule, so a node that joins only adds rules.
+std::vector<FirewallRule> member_firewall_rules(const Session& session) {
+    const config::HostConfig host = session.host();
+    const ClusterState state = agreed_state(session.command).value_or(ClusterState{});
+    std::vector<FirewallRule> rules;
+    for (const config::Endpoint& endpoint : host.endpoints) {
+        if (!config::is_ip(endpoint.address)) continue;
+        if (endpoint.member != host.self && adds_own_rules(state.member(endpoint.member))) continue;
+        const auto ports = udp_ports_on(session, host, endpoint.path);
+        rules.push_back({endpoint.address.text, fmt::format("{}", fmt::join(ports, ","))});
+    }
+    return rules;
+}
+
+/// Those who reach Proxmox's own page. Its IP set `management` includes the local network, but a
+/// rule can name that set only where the administrator has made it.
+std::string management_source() {
+    for (const Json& set : firewall_part("/cluster/firewall/ipset")) {
+        if (text_of(set, "name") == "management") return "+dc/management";
+    }
+    std::istringstream words(
+        service::output_of({"pve-firewall", "localnet"}, std::chrono::minutes(1)).text);
+    for (std::string word; words >> word;) {
+        if (word == "local_network:" && words >> word) return word;
+    }
+    return "";
+}
+
+void offer_missing_rules(const Session& session, std::vector<FirewallRule> rules,
+                         const char* dropped) {
+    const Json present = firewall_part("/cluster/firewall/rules");
+    if (!present.is_array()) return;
+    std::erase_if(rules, [&](const FirewallRule& rule) { return is_rule_among(present, rule); });
+    if (rules.empty()) return;
+    heading("Firewall");
+    tell(
+        fmt::format("The firewall of Proxmox VE is on. By default it drops {}. These rules for the "
+                    "datacenter let them pass:",
+                    dropped));
+    for (const FirewallRule& rule : rules)
+        tell(fmt::format("IN ACCEPT -source {} -p {} -dport {}", rule.source, rule.protocol,
+                         rule.ports));
+    if (!session.offers("firewall", "Add these rules?")) return;
+    for (const FirewallRule& rule : rules) {
+        if (!service::succeeds({"pvesh", "create", "/cluster/firewall/rules", "--type", "in",
+                                "--action", "ACCEPT", "--proto", rule.protocol, "--source",
+                                rule.source, "--dport", rule.ports, "--enable", "1", "--comment",
+                                "Inquest"}))
+            return tell("warning: pvesh has failed; add the rules under Datacenter > Firewall.");
+    }
+}
+
+/// A host's firewall admits the whole subnet, because a node that joins later cannot change it.
+std::set<std::string> path_sources(const config::HostConfig& host, PathId path,
+                                   const config::LocalAddress& own) {
+    std::set<std::string> sources{subnet_source(own.address, own.netmask)};
+    for (const config::Endpoint& end : host.endpoints) {
+        if (end.path == path && !is_in_subnet(own, end.address.text))
+            sources.insert(end.address.text);
+    }
+    return sources;
+}
+
+std::vector<PortOpening> host_openings(const Session& session) {
+    const config::HostConfig host = session.host();
+    const auto here = config::addresses_here().value_or(std::vector<config::LocalAddress>{});
+    const bool migrates =
+        config::has_managed_tls(session.command.etc) || session.will_confirm("live_migration");
+    std::vector<PortOpening> openings;
+    for (const config::Endpoint& end : host.endpoints) {
+        if (end.member != host.self || !is_ip(host.cluster.paths.at(end.path.value).kind)) continue;
+        const auto found =
+            std::ranges::find(here, end.address.text, &config::LocalAddress::address);
+        const auto own = found == here.end() ? config::LocalAddress{"", end.address.text} : *found;
+        for (const std::string& source : path_sources(host, end.path, own)) {
+            openings.push_back(
+                {source, "udp", udp_ports_on(session, host, end.path), own.interface});
+            if (migrates)
+                openings.push_back({source, "tcp", {firewall_migration_port}, own.interface});
+        }
+    }
+    return openings;
+}
+
+void show_nftables_rules(const Session& session) {
+    heading("Firewall");
+    tell(std::string("nftables filters this node's ports. ") + nftables_advice);
+    for (const PortOpening& opening : host_openings(session))
+        print("  " + nftables_rule(opening) + "\n");
+}
+
+void offer_host_rules(const Session& session, const std::string& firewall) {
+    std::vector<std::vector<std::string>> commands;
+    std::string shown;
+    for (const PortOpening& opening : host_openings(session)) {
+        const auto needed = opening_commands(firewall, opening);
+        if (needed.empty()) continue;
+        commands.insert(commands.end(), needed.begin(), needed.end());
+        shown += fmt::format("  allow {} {} from {}\n", opening.protocol,
+                             fmt::join(opening.ports, ","), opening.source);
+    }
+    if (commands.empty()) return;
+    heading("Firewall");
+    tell(firewall + " is on. The other nodes need these rules:");
+    print(shown);
+    if (!session.offers("firewall", "Add these rules?")) return;
+    if (!std::ranges::all_of(commands, service::succeeds))
+        stop(firewall + " has refused a rule", "add the rules yourself, and run it again");
+}
+
+}  // namespace
+
+std::string active_firewall() {
+    const std::string name = proxmox_firewall();
+    return name.empty() ? host_firewall() : name;
+}
+
+bool has_firewall_rules(const Session& session, const std::string& firewall) {
+    if (firewall == "ufw" || firewall == "firewalld")
+        return std::ranges::all_of(host_openings(session), [&](const PortOpening& opening) {
+            return opening_commands(firewall, opening).empty();
+        });
+    if (firewall != "Proxmox VE") return false;
+    std::vector<FirewallRule> rules = member_firewall_rules(session);
+    if (const auto page = config::proxmox_page(session.command.etc).endpoint)
+        rules.push_back({"", std::to_string(page->port), "tcp"});
+    const Json present = firewall_part("/cluster/firewall/rules");
+    return present.is_array() && std::ranges::all_of(rules, [&](const FirewallRule& rule) {
+               return is_rule_among(present, rule);
+           });
+}
+
+void offer_firewall_rules(const Session& session) {
+    if (session.will_confirm("plan.keeps_firewall")) return;
+    if (!proxmox_firewall().empty())
+        return offer_missing_rules(session, member_firewall_rules(session),
+                                   "panic messages and some heartbeats");
+    const std::string firewall = host_firewall();
+    if (firewall == plain_nftables) return show_nftables_rules(session);
+    if (!firewall.empty()) offer_host_rules(session, firewall);
+}
+
+void offer_page_firewall_rules(const Session& session, const std::string& port) {
+    if (session.will_confirm("plan.keeps_firewall") || proxmox_firewall().empty()) return;
+    const std::string source = management_source();
+    if (source.empty())
+        return tell("warning: `pve-firewall localnet` has failed; allow TCP port " + port +
+                    " yourself.");
+    offer_missing_rules(session, {{source, port, "tcp"}}, "requests for the status page");
+}
+
+}  // namespace inquest::cli::setup

@@ -1,0 +1,65 @@
+// Reads a token, and joins with it.
+#include "heartbeat/base/files/reading.hpp"
+#include "heartbeat/cli/client/becoming_member.hpp"
+#include "heartbeat/cli/commands/life.hpp"
+#include "heartbeat/cli/setup/steps/hardware.hpp"
+#include "heartbeat/cli/setup/steps/shared_choices.hpp"
+#include "heartbeat/cli/setup/steps/steps.hpp"
+#include "heartbeat/wire/bus/token_note.hpp"
+
+#include <string>
+#include <vector>
+
+namespace inquest::cli::setup {
+namespace {
+
+/// `answer`: a token, or the name of a file with one.
+std::string token_in(const std::string& answer) {
+    return files::read_start(answer, wire::token_text_max + 1).value_or(answer);
+}
+
+std::optional<Error> token_fault(const std::string& answer) {
+    const auto token = wire::decode_token(token_in(answer));
+    if (token) return std::nullopt;
+    if (token.error() == wire::TokenRefusal::no_token)
+        return Error{"give the text that begins with inquest-join-, or a file that holds it"};
+    if (token.error() == wire::TokenRefusal::outdated)
+        return Error{
+            "the token is from release 0.5 or before; upgrade all members, and invite this node "
+            "again"};
+    return Error{token.error() == wire::TokenRefusal::truncated
+                     ? "the token is cut off or changed; copy it again, or give it as a file"
+                     : "the token is from a later release; upgrade this node first"};
+}
+
+}  // namespace
+
+Answers join_cluster(const Session& session) {
+    const bool has_begun = !traces(folders(session.command)).node.empty();
+    const auto check = [&](const std::string& answer) {
+        return has_begun && answer == "same" ? std::nullopt : token_fault(answer);
+    };
+    const std::string text =
+        token_in(session.ask({"token", "Token, or its file", has_begun ? "same" : "", check}));
+    const auto token = wire::decode_token(text);
+    if (!token) return {};
+    const AgreedMember& self = *token->cluster.member(token->member);
+    tell("The token makes this host the node " + self.name + " of the cluster " +
+         token->cluster.name + ".");
+    if (is_appliance()) configure_appliance(session, *token);
+    Command joining = session.command;
+    for (const PathAddress& address : self.addresses) {
+        const AgreedPath& path = token->cluster.paths.at(address.path.value);
+        if (path.kind != PathKind::disk) continue;
+        const std::vector<std::string> disks = find_hardware().disks;
+        for (const std::string& disk : disks) tell("Found " + disk);
+        joining.life.devices.push_back(
+            path.name + "=" +
+            session.ask({"disk." + path.name, "Shared disk of " + path.name,
+                         disks.size() == 1 ? disks.front() : ""}));
+    }
+    must(begin_join(joining, *token));
+    return choices_in(wire::note_of_token(text));
+}
+
+}  // namespace inquest::cli::setup
