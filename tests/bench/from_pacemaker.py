@@ -123,9 +123,7 @@ def run(lab: Lab, node: str, text: str) -> None:
     if text == "inquest setup --this-node":
         token = lab.must("n1", "cat", f"/root/{node}.token").out.strip()
         answers: dict[str, str | list[str]] = {"Create": "join", "Token": token}
-        answers["this node's BMC"] = "none"
-        if node == NODES[-1]:
-            answers["Arm the cluster"] = "no"
+        answers["BMC address"] = "none"
         return expect("END=0" in at_terminal(lab, node, answers), "the wizard succeeds")
     if text.endswith("maintenance-mode --delete"):
         await_pacemaker(lab, places_of(lab))

@@ -28,7 +28,7 @@ def set_up(cluster: Cluster) -> None:
 
     def login(node: Node) -> dict[str, str | list[str]]:
         bmc = cluster.bmcs[node.number - 1]
-        return {"node's BMC": f"{bmc.address}:{bmc.port}", "user": bmc.user, "Pass": bmc.password}
+        return {"BMC address": f"{bmc.address}:{bmc.port}", "user": bmc.user, "Pass": bmc.password}
 
     began = n1.clock.elapsed()
     screens = wizard(n1, {
@@ -37,9 +37,10 @@ def set_up(cluster: Cluster) -> None:
     })
     second, third = tokens_on(screens)
     screens += wizard(n2, {"Create": "join", "Token": second, **login(n2)})
-    screens += wizard(n3, {"Create": "join", "Token": third, **login(n3), "VMs to guard": "vm1"})
+    screens += wizard(n3, {"Create": "join", "Token": third, **login(n3)})
+    screens += n3.must("inquest vm guard vm1 </dev/null")
     print(f"{screens}\n  the three wizards took {n1.clock.elapsed() - began:.0f} s", flush=True)
-    expect("vm1 is guarded" in screens and n1.ask("status")["armed"], "the wizard alone did it")
+    expect("vm1 is guarded" in screens and n1.ask("status")["armed"], "the wizard has armed it")
     expect(not any(bmc.switched for bmc in cluster.bmcs), "it has switched nothing")
     cluster.settle()
     print(follow(cluster, "docs/libvirt.md#check"), n3.must("journalctl -u 'inq*' -o cat"))
@@ -103,7 +104,7 @@ def test_from_the_installation_to_an_upgrade(nodes):
 def test_a_member_keeps_its_keys(node):
     prepare(node)
     node.must("dpkg -i /media/now/*.deb")
-    wizard(node, {"Create": "create", "Arm": "yes"})
+    wizard(node, {"Create": "create", "BMC address": "none", "Apply": "9", "Arm": "yes"})
     eventually(lambda: node.ask("status")["terms"], "the watchdog opens by its identity")
     said = node.must("dpkg --purge inquest-guardd inquest")
     expect("keeping the keys" in said, f"purge says so: {said}")

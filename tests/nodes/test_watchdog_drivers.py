@@ -63,7 +63,9 @@ def test_the_wizard_takes_itco_beside_the_mux(node):
     node.write("/etc/systemd/system/watchdog-mux.service", LATE_MUX)
     node.must("systemctl enable --now watchdog-mux")
     await_mux()
-    wizard(node, {"Watchdog": "iTCO_wdt"})
+    wizard(node, {
+        "BMC address": "none", "Apply": "4", "whose watchdog": node.name, "Watchdog of": "iTCO_wdt",
+    })
     arm(node)
     expect(await_watchdog(node) == 41, "inquestd opens iTCO_wdt")
     node.reboot()

@@ -77,6 +77,10 @@ def join(witness: Appliance, first: Node) -> None:
     witness.must("! dpkg-query -W | grep -E 'libvirt|qemu'")
 
 
+def without_watchdog(node: Node) -> dict[str, str]:
+    return {"Apply": "4", "whose watchdog": node.name, "Watchdog of": "none"}
+
+
 def update(witness: Appliance) -> None:
     files = functools.partial(http.server.SimpleHTTPRequestHandler, directory=str(REPOSITORY))
     with http.server.ThreadingHTTPServer((BMC_ADDRESS, 80), files) as server:
@@ -100,12 +104,15 @@ def test_by_bios_and_by_uefi(pair):
     witness.cards = {path: Card(f"n3{path}", card.slot, "") for path, card in n1.cards.items()}
     with NodeBmc(n1) as bmc:
         screen = wizard(n1, {
-            "Create": "create", "Watchdog": "none", "nodes to invite": "n2", "user": bmc.user,
-            "node's BMC": f"{bmc.address}:{bmc.port}", "Pass": bmc.password,
+            "Create": "create", **without_watchdog(n1), "nodes to invite": "n2", "user": bmc.user,
+            "BMC address": f"{bmc.address}:{bmc.port}", "Pass": bmc.password,
             "on lan-a": n2.cards["lan-a"].address,
         })
         token = tokens_on(screen)
-        wizard(n2, {"Create": "join", "Token": token, "Pass": bmc.password, "Watchdog": "none"})
+        wizard(n2, {
+            "Create": "join", "Token": token, "BMC address": "none", "Pass": bmc.password,
+            **without_watchdog(n2),
+        })
         try:
             join(witness, n1)
             n1.must("inquest arm")

@@ -91,9 +91,12 @@ def start(rack: Rack, addresses: dict[str, str]) -> None:
 
 
 def proposals(rack: Rack) -> str:
-    """The wizard's screen on n1. Its input ends at the question for the paths."""
+    """The screen of setup on n1, up to the table that line 2 of the plan shows."""
     typed = ("script", "-qc", "inquest setup --this-node", "/dev/null")
-    return " ".join(rack.run("n1", *typed, text="create\n\n\n\x04", timeout=180).out.split())
+    # `none` fits the questions for nodes, the BMC and mail, and `no` the one for the switch. Each
+    # question is repeated until an answer fits.
+    keys = "create\nnone\nno\nnone\nnone\nnone\n2\n\x04"
+    return " ".join(rack.run("n1", *typed, text=keys, timeout=180).out.split())
 
 
 def doctor(rack: Rack) -> str:

@@ -1,14 +1,19 @@
 #include "heartbeat/cli/setup/apply.hpp"
 
 #include "heartbeat/cli/client/conversation.hpp"
+#include "heartbeat/cli/client/node_files.hpp"
 #include "heartbeat/cli/remote/members.hpp"
 #include "heartbeat/cli/setup/bmc_questions.hpp"
+#include "heartbeat/cli/setup/dialogue.hpp"
 #include "heartbeat/cli/setup/plan/plan_answers.hpp"
 #include "heartbeat/cli/setup/plan/plan_options.hpp"
+#include "heartbeat/cli/setup/plan/token_choices.hpp"
 #include "heartbeat/cli/setup/questions.hpp"
+#include "heartbeat/cli/setup/secret_questions.hpp"
 #include "heartbeat/cli/setup/steps/steps.hpp"
 #include "heartbeat/cli/text/screen.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
+#include "heartbeat/wire/bus/token_note.hpp"
 
 #include <fmt/format.h>
 
@@ -26,16 +31,22 @@ void show_line(std::string_view said) {
 
 class Rounds {
  public:
-    Rounds(const Dialogue& dialogue, const Nodes& nodes, Plan plan)
-        : dialogue_(dialogue), nodes_(nodes), plan_(std::move(plan)) {}
+    Rounds(const Session& session, const Nodes& nodes, Plan plan)
+        : session_(session), nodes_(nodes), plan_(std::move(plan)), passwords_(session, plan_) {}
 
     void take_all() {
         for (const PlannedNode& node : plan_.nodes) {
             if (!node.is_new() && !node.facts.state) nodes_.take(node.name(), "start");
         }
-        copy_secrets();
+        collect_secrets();
+        for (const PlannedNode& node : plan_.nodes) give_secrets(node);
         retire_predecessors();
+        if (!plan_.token.empty()) passwords_.ask_before_join();
         join_all();
+        // A BMC that is set up after the invitation leaves the witness out of its runners.
+        if (!plan_.is_for_one_node) invite_others();
+        if (plan_.is_for_one_node) passwords_.ask_and_test();
+        if (plan_.is_for_witness()) return finish_witness();
         mend_outdated_passwords();
         drop_swapped_bmcs();
         for (PlannedNode& node : plan_.nodes) set_bmc(node);
@@ -45,7 +56,9 @@ class Rounds {
         }
         for (const PlannedNode& node : plan_.nodes) take(node, "levels");
         set_messages();
+        if (plan_.is_for_one_node) complete_this_node();
         finish();
+        print_tokens();
     }
 
  private:
@@ -69,17 +82,15 @@ class Rounds {
     }
 
     /// A node probes the devices as soon as it has joined, so it gets their passwords before.
-    void copy_secrets() {
-        collect_secrets();
-        for (const PlannedNode& node : plan_.nodes) {
-            Secrets lacking;
-            for (const std::string& file : lacking_fence_secrets(plan_, node)) {
-                if (secrets_.fence.contains(file)) lacking.fence[file] = secrets_.fence.at(file);
-            }
-            if (!lacking.fence.empty())
-                nodes_.fetch(node.name(), {.words = {"setup", "--part", "take-secrets"},
-                                           .input = encode_secrets(lacking)});
+
+    void give_secrets(const PlannedNode& node) const {
+        Secrets lacking;
+        for (const std::string& file : lacking_fence_secrets(plan_, node)) {
+            if (secrets_.fence.contains(file)) lacking.fence[file] = secrets_.fence.at(file);
         }
+        if (!lacking.fence.empty())
+            nodes_.fetch(node.name(), {.words = {"setup", "--part", "take-secrets"},
+                                       .input = encode_secrets(lacking)});
     }
 
     void retire_predecessors() const {
@@ -112,7 +123,7 @@ class Rounds {
                 return judge_outcome(node.name(), outcome);
             tell(node.watchdog.name + " does not work on " + node.name() +
                  ". The firmware's settings may have switched it off.");
-            replace_failed_watchdog(dialogue_, plan_, node, spare_watchdog_);
+            replace_failed_watchdog(plan_, node, spare_watchdog_);
             spare_watchdog_ = node.watchdog.name;
         }
     }
@@ -128,10 +139,64 @@ class Rounds {
             else
                 tokens.emplace_back(&node, "");
         }
-        for (auto& [node, token] : tokens) token = invite(*node);
+        for (auto& [node, token] : tokens)
+            token = plan_.token.empty() ? invite(*node) : plan_.token;
         for (const auto& [node, token] : tokens) {
             tell("Joining " + node->name() + ", and testing its paths...");
             set_up_node(*node, {{"token", token}});
+        }
+    }
+
+    void invite_others() {
+        for (const PlannedNode& node : plan_.invited) {
+            const std::string token = invite(node);
+            if (plan_.opens_firewall) {
+                for (const PlannedNode& member : plan_.nodes) take(member, "firewall");
+            }
+            if (node.needs_token)
+                tokens_[node.name()] = token;
+            else
+                join_witness(node, token);
+        }
+    }
+
+    void join_witness(const PlannedNode& node, const std::string& token) const {
+        tell("Joining the witness " + node.name() + ", and testing its paths...");
+        give_secrets(node);
+        Keys answers = witness_answers(plan_);
+        answers["token"] = token;
+        nodes_.take(node.name(), "join", answers);
+        nodes_.take(node.name(), "bmc");
+    }
+
+    /// The tokens come last, so that they show the next node what this one has set up.
+    void complete_this_node() {
+        invite_others();
+        passwords_.ask_for_invited();
+        if (!plan_.invited.empty()) take(first(), "levels");
+        if (first().gets_bmc()) await_first_probes(session_, {});
+    }
+
+    void finish_witness() {
+        take(first(), "bmc");
+        set_messages();
+        tell(witness_ready);
+    }
+
+    /// A token fills half a console, and scrolls away. Its copy lasts until the next boot.
+    void print_tokens() const {
+        for (const auto& [name, plain] : tokens_) {
+            const auto token = wire::decode_token(plain);
+            if (!token)
+                stop("the token of " + name + " has not arrived", "run `inquest setup` again");
+            const std::string text = wire::encode_with_note(*token, note_of_choices(plan_)) + "\n";
+            heading("Token of " + name);
+            print(text);
+            tell("Run `inquest setup --this-node` on " + name +
+                 " within an hour, and join with this token. Keep it secret until then.");
+            const std::filesystem::path file = nodes_.command.run / (name + ".token");
+            if (write_file({file, text, Readers::owner}))
+                tell("To see it again: cat " + file.string());
         }
     }
 
@@ -147,7 +212,7 @@ class Rounds {
                 const std::string key = "password." + file,
                                   password =
                                       copy.substr(lead.size(), copy.find('\n') - lead.size());
-                if (config_error_of(key, password)) continue;
+                if (answer_fault(key, password)) continue;
                 for (const PlannedNode& node : plan_.nodes)
                     nodes_.take(node.name(), "other-bmcs", {{key, password}});
             }
@@ -166,8 +231,10 @@ class Rounds {
         }
     }
 
-    static Keys bmc_answers(const PlannedNode& node) {
+    Keys bmc_answers(const PlannedNode& node) const {
         Keys answers = node.bmc;
+        if (plan_.is_for_one_node && node.gets_bmc() && passwords_.has_common_password())
+            answers["bmc.same_password"] = "yes";
         answers.insert({{"plan.node", node.name()},
                         {"bmc.replace", "yes"},
                         {"bmc.same_password", "no"},
@@ -185,15 +252,20 @@ class Rounds {
         std::ranges::replace(outcome.output, '\n', ' ');
         show_failure(tester, outcome);
         tell("Check the address, the login, and that IPMI over LAN or Redfish is on.");
-        return false;
+        if (!plan_.is_for_one_node || outcome.exit != static_cast<int>(wire::Exit::degraded))
+            return false;
+        tell(
+            "A BMC that shares a port with its host often answers only other hosts. The setup of "
+            "the next node tests it.");
+        return user_agrees("Keep it untested?", /*is_proposed=*/false);
     }
 
     /// What fails at the first BMC would most likely fail at all.
     void find_bmc_login(PlannedNode& node) {
         const Keys planned = node.bmc;
-        while (node.gets_bmc() && !bmc_works(node)) correct_bmc(dialogue_, plan_, node);
+        while (node.gets_bmc() && !bmc_works(node)) correct_bmc(plan_, node);
         if (node.gets_bmc() && !std::exchange(has_working_bmc_, true))
-            share_bmc_correction(dialogue_, plan_, node, planned);
+            share_bmc_correction(plan_, node, planned);
     }
 
     /// A witness often has no ssh, so a failure does not stop the setup.
@@ -218,9 +290,11 @@ class Rounds {
     }
 
     void set_bmc(PlannedNode& node) {
+        // Without answers, that part tests the stored BMC.
+        if (node.bmc.empty() && plan_.is_for_one_node) nodes_.take(node.name(), "bmc");
         if (node.bmc.empty()) return;
         find_bmc_login(node);
-        if (node.gets_bmc()) give_password_to_witnesses(node);
+        if (node.gets_bmc() && !plan_.is_for_one_node) give_password_to_witnesses(node);
         for (const PlannedNode& other : plan_.nodes) {
             if (node.gets_bmc() && &other != &node)
                 nodes_.take(other.name(), "take-password", bmc_answers(node));
@@ -241,16 +315,18 @@ class Rounds {
 
     void set_messages() {
         while (!plan_.messages.empty() && !test_message_is_sent() &&
-               dialogue_.confirms({"plan.yes", "Answer again, and repeat the test?", "yes"}))
-            change_messages(dialogue_, plan_);
-        for (const PlannedNode& node : plan_.nodes) {
+               user_agrees("Answer again, and repeat the test?", /*is_proposed=*/true))
+            change_messages(plan_);
+        for (const PlannedNode* node : plan_.all_nodes()) {
+            if (node->needs_token) continue;
             Keys answers = plan_.messages;
             std::erase_if(answers, [](const auto& one) { return !is_secret(one.first); });
             for (const auto& [target, secret] : secrets_.notify) {
-                if (!node.facts.notify_secrets.contains(target))
+                if (!node->facts.notify_secrets.contains(target))
                     answers.emplace("notify.secret." + target, secret);
             }
-            if (!answers.empty()) nodes_.take(node.name(), "messages", answers);
+            if (plan_.is_for_one_node) answers.merge(ask_notify_secrets(session_, plan_));
+            if (!answers.empty()) nodes_.take(node->name(), "messages", answers);
         }
     }
 
@@ -281,7 +357,8 @@ class Rounds {
 
     void finish() const {
         const bool arms = plan_.state.armed == Armed::no && ends_armed(plan_);
-        tell(arms ? "Checking all nodes, and arming the cluster..." : "Checking all nodes...");
+        tell(arms && !plan_.is_for_one_node ? "Checking all nodes, and arming the cluster..."
+                                            : "Checking the cluster...");
         for (const PlannedNode& node : plan_.nodes)
             nodes_.fetch(node.name(), part_call(nodes_.command, "check"));
         for (const auto& [witness, missed] : missed_by_witness_) {
@@ -292,7 +369,8 @@ class Rounds {
         if (const std::size_t at = said.find("Memory overcommit"); at != std::string::npos)
             tell(said.substr(at, said.find('\n', at) - at));
         Keys answers;
-        if (plan_.absent.empty() && (arms || plan_.has_new_nodes())) answers["plan.settle"] = "yes";
+        if (plan_.absent.empty() && tokens_.empty() && (arms || plan_.has_new_nodes()))
+            answers["plan.settle"] = "yes";
         const Names left = work_left();
         if (!left.empty()) answers["plan.leaves_work"] = "yes";
         remote::Call call = part_call(nodes_.command, "result", answers);
@@ -301,9 +379,11 @@ class Rounds {
         for (const std::string& work : left) tell("Left to do: " + work + ".");
     }
 
-    const Dialogue& dialogue_;
+    const Session& session_;
     const Nodes& nodes_;
     Plan plan_;
+    PasswordQuestions passwords_;
+    Keys tokens_;  ///< by the nodes to which a person takes them
     Secrets secrets_;
     std::map<std::string, std::set<std::string>> copies_;  ///< the texts of each secrets file
     /// The nodes whose new passwords have not reached it.
@@ -315,9 +395,9 @@ class Rounds {
 
 }  // namespace
 
-void apply_plan(const Dialogue& dialogue, const Nodes& nodes, Plan plan) {
+void apply_plan(const Session& session, const Nodes& nodes, Plan plan) {
     heading("Applying the plan");
-    Rounds(dialogue, nodes, std::move(plan)).take_all();
+    Rounds(session, nodes, std::move(plan)).take_all();
 }
 
 }  // namespace inquest::cli::setup

@@ -2,11 +2,11 @@
 #pragma once
 
 #include "heartbeat/cli/setup/nodes.hpp"
-#include "heartbeat/cli/setup/steps/dialogue.hpp"
+#include "heartbeat/cli/setup/steps/session.hpp"
 
 namespace inquest::cli::setup {
 
-/// It asks only after a BMC or the test message has failed.
-void apply_plan(const Dialogue& dialogue, const Nodes& nodes, Plan plan);
+/// It asks only for missing secrets, and after a BMC, a watchdog or the test message has failed.
+void apply_plan(const Session& session, const Nodes& nodes, Plan plan);
 
 }  // namespace inquest::cli::setup

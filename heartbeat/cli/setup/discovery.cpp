@@ -1,8 +1,9 @@
 #include "heartbeat/cli/setup/discovery.hpp"
 
 #include "heartbeat/cli/remote/packages.hpp"
+#include "heartbeat/cli/setup/dialogue.hpp"
 #include "heartbeat/cli/setup/steps/proxmox_hints.hpp"
-#include "heartbeat/cli/setup/survey.hpp"
+#include "heartbeat/cli/setup/steps/steps.hpp"
 #include "heartbeat/core/cluster/token_rules.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
 
@@ -44,6 +45,26 @@ class Discovery {
         return found_;
     }
 
+    Facts find_this_node(bool has_token) {
+        const remote::Host host = remote::this_host(short_host_name());
+        found_.push_back(must(survey(host)));
+        nodes_.hosts.insert_or_assign(found_.front().name, host);
+        if (!has_token) known_state();
+        return found_.front();
+    }
+
+    std::optional<Facts> find_witness(const std::string& name) {
+        tell("Looking at " + name + "...");
+        const remote::Host host = remote::host_named(name);
+        Or<Facts> facts = prepare(host, Role::witness);
+        if (!facts) {
+            refused(facts.error());
+            return std::nullopt;
+        }
+        nodes_.hosts.emplace(facts->name, host);
+        return std::move(*facts);
+    }
+
  private:
     /// Each package is asked for once, for all nodes.
     bool may_install(const remote::Host& host, const Names& packages) {
@@ -51,7 +72,7 @@ class Discovery {
         if (!std::ranges::all_of(packages, is_decided)) {
             tell(host.name + " lacks " + listing(packages) + ".");
             const bool is_wanted =
-                session_.confirms({"plan.yes", "Install that wherever it is missing?", "yes"});
+                user_agrees("Install that wherever it is missing?", /*is_proposed=*/true);
             for (const std::string& one : packages) wanted_[one] = is_wanted;
         }
         return !packages.empty() && std::ranges::all_of(packages, [&](const std::string& one) {
@@ -72,16 +93,19 @@ class Discovery {
             {what, "it has another release of Inquest", "install the same one on all nodes"}});
     }
 
-    Or<Facts> prepare(const remote::Host& host) {
+    /// A witness needs no guard and no fence agents.
+    Or<Facts> prepare(const remote::Host& host, Role role = Role::voter) {
         if (const auto failure = remote::connect(host)) return tl::unexpected(failure->refusal);
-        const Names missing =
-            host.is_local ? Names{} : remote::missing_packages(host).value_or(Names{});
+        Names missing = host.is_local ? Names{} : remote::missing_packages(host).value_or(Names{});
+        if (role == Role::witness) std::erase(missing, "inquest-guardd");
         if (may_install(host, missing)) {
             if (const auto failure = remote::install_packages(host, missing))
                 return tl::unexpected(*failure);
         }
         Or<Facts> facts = survey(host);
-        if (!facts || facts->id != 0 || !may_install(host, facts->missing_packages)) return facts;
+        if (!facts || facts->id != 0 || role == Role::witness ||
+            !may_install(host, facts->missing_packages))
+            return facts;
         if (const auto failure = remote::install_packages(host, facts->missing_packages))
             refused(*failure);
         return survey(host);
@@ -116,9 +140,8 @@ class Discovery {
         }
         for (Facts& facts : found_) {
             if (facts.id == 0 || !facts.obstacle.empty()) continue;
-            if (!session_.confirms({"plan.yes",
-                                    "inquestd does not answer on " + facts.name + ". Start it?",
-                                    "yes"}))
+            if (!user_agrees("inquestd does not answer on " + facts.name + ". Start it?",
+                             /*is_proposed=*/true))
                 stop("the cluster's state is not known",
                      "run `inquest setup` on a member that runs");
             nodes_.take(facts.name, "start");
@@ -149,7 +172,7 @@ class Discovery {
             is_bare ? "" : "none"};
         for (;;) {
             Names failed;
-            for (const std::string& name : items_of(session_.ask(question))) {
+            for (const std::string& name : items_of(ask_user(question))) {
                 if (!visit(remote::host_named(name))) failed.push_back(name);
             }
             if (failed.empty()) return visit_members();
@@ -169,6 +192,14 @@ class Discovery {
 
 std::vector<Facts> discover(const Session& session, Nodes& nodes) {
     return Discovery(session, nodes).find_all();
+}
+
+Facts survey_this_node(const Session& session, Nodes& nodes, bool has_token) {
+    return Discovery(session, nodes).find_this_node(has_token);
+}
+
+std::optional<Facts> reach_witness(const Session& session, Nodes& nodes, const std::string& name) {
+    return Discovery(session, nodes).find_witness(name);
 }
 
 }  // namespace inquest::cli::setup

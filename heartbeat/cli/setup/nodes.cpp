@@ -2,7 +2,7 @@
 
 #include "heartbeat/cli/client/conversation.hpp"
 #include "heartbeat/cli/setup/plan/plan_answers.hpp"
-#include "heartbeat/cli/setup/steps/dialogue.hpp"
+#include "heartbeat/cli/setup/steps/output.hpp"
 #include "heartbeat/cli/text/screen.hpp"
 
 #include <algorithm>

@@ -48,10 +48,20 @@ void start_member(const Session& session) {
 
 /// Without the test of the paths, which would wait for each member that is down.
 void update_member(const Session& session) {
-    offer_panic_messages(session);
-    offer_firewall_rules(session);
-    choose_timing(session);
-    choose_watchdog(session);
+    set_up_panic_messages(session);
+    open_firewall(session);
+    if (!is_vm_host(session)) return;
+    set_timing(session);
+    set_up_watchdog(session);
+}
+
+/// For a member that has just been invited. cluster.toml follows the ledger a moment later.
+void open_firewall_again(const Session& session) {
+    Waiting waiting(session.command.life.timeout);
+    while (session.host().cluster.members.size() < session.state().members.size() &&
+           waiting.goes_on("cluster.toml"))
+        continue;
+    open_firewall(session);
 }
 
 void give_secrets(const Session& session) {
@@ -115,15 +125,17 @@ void retire_member(const Session& session) {
 }
 
 void try_named_bmc(const Session& session) {
-    if (!try_bmc(session, named_member(session))) throw Stop{};
+    const wire::Exit result = try_bmc(session, named_member(session));
+    if (result != wire::Exit::healthy) throw Stop{result};
 }
 
 void set_up_services(const Session& session) {
     set_up_ceph(session);
-    offer_live_migration(session);
-    offer_guarding_by_tag(session);
-    offer_proxmox_page(session);
-    offer_bond_mending(session);
+    set_up_live_migration(session);
+    set_up_guarding_by_tag(session);
+    set_up_proxmox_page(session);
+    set_up_bond_mending(session);
+    set_up_recovery(session);
 }
 
 /// A BMC that does not answer its own host is stored without a cipher suite.
@@ -131,6 +143,7 @@ void complete_fencing(const Session& session) {
     if (std::ranges::any_of(session.state().devices, config::lacks_cipher_suite))
         test_other_bmcs(session);
     set_fence_levels(session);
+    set_panic_delay(session);
 }
 
 /// The result must rest on probes and a check that have seen what has just been set up.
@@ -154,11 +167,12 @@ void stop_if_worse_than_planned(const Session& session) {
 }
 
 void set_policy_and_arm(const Session& session) {
-    offer_short_lease(session);
-    offer_long_lease(session);
-    if (session.will_confirm("arm") && !session.has_answer("plan.despite_gaps"))
+    set_short_lease(session);
+    set_long_lease(session);
+    if (session.says_yes("arm") && !session.has_answer("plan.despite_gaps") &&
+        !session.has_answer("plan.only_without_gaps"))
         stop_if_worse_than_planned(session);
-    offer_arming(session);
+    arm_cluster(session);
 }
 
 /// Empty once the watchdogs are open, and the list is empty.
@@ -174,12 +188,7 @@ std::string unsettled(const Session& session) {
 }
 
 void show_result(const Session& session) {
-    if (session.state().armed == Armed::no) {
-        heading("Result");
-        session.run({"health"});
-        return tell(
-            "The cluster only observes. Arm it later with `inquest setup` or `inquest arm`.");
-    }
+    if (session.state().armed == Armed::no) return conclude_unarmed(session);
     Waiting waiting(session.command.life.timeout);
     std::string awaited = session.has_answer("plan.settle") ? unsettled(session) : "";
     while (!awaited.empty() && waiting.goes_on(awaited)) awaited = unsettled(session);
@@ -214,11 +223,12 @@ void take_part(const Session& session) {
         {"survey", [](const Session& own) { print_unfiltered(survey_text(own)); }},
         {"start", start_member},
         {"member", update_member},
-        {"other-bmcs", test_other_bmcs},
+        {"firewall", open_firewall_again},
+        {"other-bmcs", [](const Session& own) { test_other_bmcs(own); }},
         {"give-secrets", give_secrets},
         {"take-secrets", take_secrets},
         {"retire", retire_member},
-        {"join", [](const Session& own) { join_and_start(own); }},
+        {"join", join_and_start},
         {"try-bmc", try_named_bmc},
         {"take-password", take_bmc_password},
         {"bmc", set_up_fencing},

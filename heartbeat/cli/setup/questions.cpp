@@ -1,15 +1,15 @@
 #include "heartbeat/cli/setup/questions.hpp"
 
 #include "heartbeat/cli/client/conversation.hpp"
-#include "heartbeat/cli/setup/asking.hpp"
 #include "heartbeat/cli/setup/bmc_questions.hpp"
+#include "heartbeat/cli/setup/dialogue.hpp"
+#include "heartbeat/cli/setup/path_questions.hpp"
 #include "heartbeat/cli/setup/plan/plan_firewall.hpp"
 #include "heartbeat/cli/setup/plan/plan_options.hpp"
 #include "heartbeat/cli/setup/plan/plan_paths.hpp"
 #include "heartbeat/cli/setup/plan/plan_text.hpp"
 #include "heartbeat/cli/setup/steps/host_firewall.hpp"
 #include "heartbeat/cli/setup/steps/proxmox_hints.hpp"
-#include "heartbeat/config/address.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
 #include "heartbeat/notify/target.hpp"
 
@@ -21,29 +21,27 @@
 namespace inquest::cli::setup {
 namespace {
 
-Names ask_some_of(const Dialogue& dialogue, const std::string& prompt, const Names& all,
-                  const Names& proposal) {
+Names ask_some_of(const std::string& prompt, const Names& all, const Names& proposal) {
     const auto check = [&](const std::string& typed) -> Objection {
         for (const std::string& item : items_of(typed)) {
             if (std::ranges::count(all, item) == 0) return Error{"choose from " + join(all, ", ")};
         }
         return std::nullopt;
     };
-    return items_of(dialogue.ask(
-        {"plan.some", prompt, proposal.empty() ? "none" : join(proposal, " "), check}));
+    return items_of(
+        ask_user({"plan.some", prompt, proposal.empty() ? "none" : join(proposal, " "), check}));
 }
 
-std::vector<PlannedNode*> ask_nodes(const Dialogue& dialogue, Plan& plan,
-                                    const std::string& prompt) {
+std::vector<PlannedNode*> ask_nodes(Plan& plan, const std::string& prompt) {
     Names all;
     for (const PlannedNode& node : plan.nodes) all.push_back(node.name());
     std::vector<PlannedNode*> chosen;
-    for (const std::string& name : ask_some_of(dialogue, prompt, all, {}))
+    for (const std::string& name : ask_some_of(prompt, all, {}))
         chosen.push_back(&*std::ranges::find(plan.nodes, name, &PlannedNode::name));
     return chosen;
 }
 
-void change_watchdog(const Dialogue& dialogue, PlannedNode& node) {
+void change_watchdog(PlannedNode& node) {
     std::map<std::string, Watchdog> choices{{node.facts.watchdog.name, node.facts.watchdog}};
     for (const Watchdog& one : node.facts.watchdogs) choices.emplace(one.name, one);
     Names names;
@@ -53,88 +51,14 @@ void change_watchdog(const Dialogue& dialogue, PlannedNode& node) {
         return choices.contains(typed) ? std::nullopt
                                        : Objection(Error{"choose from " + join(names, ", ")});
     };
-    node.watchdog = choices.at(
-        dialogue.ask({"watchdog", "Watchdog of " + node.name(), node.watchdog.name, check}));
+    node.watchdog =
+        choices.at(ask_user({"watchdog", "Watchdog of " + node.name(), node.watchdog.name, check}));
     if (node.watchdog.name != "watchdog-mux" || !node.watchdog.counts) return;
     tell("Without trust, only a fence device or `inquest confirm-off` frees this node's VMs.");
-    node.watchdog.counts = says_yes(dialogue, "Keep trusting the mux?", /*is_proposed=*/true);
+    node.watchdog.counts = user_agrees("Keep trusting the mux?", /*is_proposed=*/true);
 }
 
-void ask_shared_disk(const Dialogue& dialogue, const Plan& plan, PlannedNode& node,
-                     const std::string& path) {
-    const auto check = [&](const std::string& typed) {
-        return typed == "none" ? std::nullopt : config_error_of("disk." + path, typed);
-    };
-    const std::string device = dialogue.ask(
-        {"plan.disk", fmt::format("Shared disk of {} on {} (or none)", path, node.name()),
-         value_in(node.disks, path, ""), check});
-    node.addresses.erase(path);
-    node.disks.erase(path);
-    if (device == "none") return;
-    node.addresses.emplace(path, free_slot(plan, path));
-    node.disks[path] = device;
-}
-
-Objection absent_address(const PlannedNode& node, const std::string& typed) {
-    const auto address = config::parse_address(typed);
-    if (!address || !config::is_ip(*address)) return std::nullopt;
-    Names own;
-    for (const Network& network : node.facts.networks) {
-        if (network.address == address->text) return std::nullopt;
-        if (!network.address.starts_with("dev:")) own.push_back(network.address);
-    }
-    return Error{node.name() + (own.empty() ? " has no network" : " has only " + listing(own))};
-}
-
-void ask_addresses(const Dialogue& dialogue, Plan& plan, const PlannedPath& path) {
-    for (PlannedNode& node : plan.nodes) {
-        if (!node.is_new()) continue;
-        if (path.kind == PathKind::disk) {
-            ask_shared_disk(dialogue, plan, node, path.name);
-            continue;
-        }
-        const auto check = [&](const std::string& typed) { return absent_address(node, typed); };
-        const std::string address =
-            dialogue.ask({"address." + node.name() + "." + path.name,
-                          "Address of " + node.name() + " on " + path.name,
-                          value_in(node.addresses, path.name, "none"), check});
-        node.addresses.erase(path.name);
-        if (address != "none") node.addresses[path.name] = address;
-    }
-}
-
-void choose_paths(const Dialogue& dialogue, Plan& plan) {
-    Names all, used;
-    for (const Network& network : plan.nodes.front().facts.networks)
-        tell(network.name + " is " + network.address + " on " + network.device + ".");
-    for (const PlannedPath& path : plan.paths) {
-        all.push_back(path.name);
-        if (path.is_used) used.push_back(path.name);
-    }
-    used = ask_some_of(dialogue, "Paths to use", all, used);
-    tell("Paths through the same switch fail together: give their switches the same name.");
-    for (PlannedPath& path : plan.paths) {
-        path.is_used = std::ranges::count(used, path.name) > 0;
-        if (path.is_used)
-            path.fate = dialogue.ask({"fate." + path.name, "Switch of " + path.name, path.fate});
-    }
-}
-
-void change_paths(const Dialogue& dialogue, Plan& plan) {
-    if (plan.state.founded())
-        tell(
-            "`inquest config push` changes the paths, and `inquest readdress` a member's address.");
-    else
-        choose_paths(dialogue, plan);
-    if (!plan.has_new_nodes() ||
-        !says_yes(dialogue, "Change the addresses of the new nodes?", !fault_of(plan).empty()))
-        return;
-    for (const PlannedPath& path : plan.paths) {
-        if (path.is_used) ask_addresses(dialogue, plan, path);
-    }
-}
-
-void ask_mail(const Dialogue& dialogue, Plan& plan, const Keys& before) {
+void ask_mail(Plan& plan, const Keys& before) {
     const bool has_mailer = std::ranges::all_of(
         plan.nodes, [](const PlannedNode& node) { return node.facts.has_mailer; });
     const auto check = [](const std::string& typed) {
@@ -143,25 +67,25 @@ void ask_mail(const Dialogue& dialogue, Plan& plan, const Keys& before) {
         return typed == "none" ? std::nullopt : notify::check(target);
     };
     const std::string to =
-        dialogue.ask({"notify.mail", "Mail addresses for messages about failures, or none",
-                      value_in(before, "notify.mail", has_mailer ? "root" : "none"), check});
+        ask_user({"notify.mail", "Mail addresses for messages about failures, or none",
+                  value_in(before, "notify.mail", has_mailer ? "root" : "none"), check});
     if (to == "none") return;
     plan.messages["notify.mail"] = to;
     const auto ask_for = [&](const char* key, const char* prompt, const char* proposal) {
-        return plan.messages[key] = dialogue.ask({key, prompt, value_in(before, key, proposal)});
+        return plan.messages[key] = ask_user({key, prompt, value_in(before, key, proposal)});
     };
     if (ask_for("notify.smtp", "SMTP server (HOST, HOST:PORT, or sendmail)",
                 has_mailer ? "sendmail" : "") == "sendmail")
         return;
     if (ask_for("notify.user", "SMTP user, or none", "none") != "none")
-        plan.messages["notify.secret.mail"] = dialogue.ask({"notify.secret.mail", "SMTP password"});
+        plan.messages["notify.secret.mail"] = ask_user({"notify.secret.mail", "SMTP password"});
 }
 
 bool has_firewall(const Plan& plan) {
     return !firewalls(plan).empty() || !nftables_nodes(plan).empty();
 }
 
-void ask_firewall(const Dialogue& dialogue, Plan& plan) {
+void ask_firewall(Plan& plan) {
     const Names found = firewalls(plan);
     if (const Names by_hand = nftables_nodes(plan); !by_hand.empty()) {
         tell("nftables filters the ports of " + listing(by_hand) + ". " + nftables_advice);
@@ -171,33 +95,51 @@ void ask_firewall(const Dialogue& dialogue, Plan& plan) {
     if (found.empty()) return tell("No node has a firewall that setup can open.");
     if (has_all_rules(plan)) return tell("The firewall (" + listing(found) + ") has the rules.");
     tell("The firewall (" + listing(found) + ") is on, and may drop heartbeats.");
-    plan.opens_firewall = dialogue.confirms(
-        {"firewall", "Add rules for Inquest's ports?", value_in(plan.earlier, "firewall", "yes")});
+    plan.opens_firewall =
+        user_agrees("Add rules for Inquest's ports?", !plan.earlier.contains("firewall"));
 }
 
-void ask_option(const Dialogue& dialogue, Plan& plan, const Option& option) {
+void ask_option(Plan& plan, const Option& option) {
     tell(option.explanation);
     std::string prompt =
         option.label +
         (option.left_out.empty() ? "?" : " on " + listing(option.left_out) + " too?");
     prompt.front() = static_cast<char>(std::toupper(prompt.front()));
-    plan.choices[option.key] = says_yes(dialogue, prompt, option.is_on && option.left_out.empty());
+    plan.choices[option.key] = user_agrees(prompt, option.is_on && option.left_out.empty());
     if (!plan.choices[option.key] && !option.left_out.empty()) plan.choices.erase(option.key);
 }
 
-void change_options(const Dialogue& dialogue, Plan& plan, Topic topic) {
+void ask_panic_delay(Plan& plan) {
+    const auto has_kdump = [](const PlannedNode& node) { return node.facts.has_kdump; };
+    if (plan.is_for_witness() || !is_on(plan, "announce_panics") ||
+        std::ranges::none_of(plan.nodes, has_kdump))
+        return;
+    tell(
+        "A delay lets kdump finish before a node is switched off. Its VMs stay down until it has "
+        "rebooted or the delay has ended.");
+    plan.answers["panic_delay"] =
+        ask_user({"panic_delay", "Delay, such as 5m", value_in(plan.answers, "panic_delay", "0s")});
+}
+
+void change_options(Plan& plan, Topic topic) {
     for (const Option& option : options_of(plan)) {
         if (option.topic != topic || option.is_fixed) continue;
-        ask_option(dialogue, plan, option);
+        ask_option(plan, option);
         if (needs_port(option.key) && !option.is_on && is_on(plan, option.key) &&
             !plan.opens_firewall && has_firewall(plan))
-            ask_firewall(dialogue, plan);
+            ask_firewall(plan);
     }
 }
 
-void change_nodes(const Dialogue& dialogue, Plan& plan) {
+void change_nodes(Plan& plan) {
     if (!plan.state.founded())
-        plan.cluster = dialogue.ask({"cluster", "Name of the cluster", plan.cluster});
+        plan.cluster = ask_user({"cluster", "Name of the cluster", plan.cluster});
+    if (plan.is_for_one_node) {
+        PlannedNode& own = plan.nodes.front();
+        if (!plan.state.founded())
+            own.facts.name = ask_user({"node", "Name of this node", own.name()});
+        return ask_nodes_to_invite(plan);
+    }
     tell(
         "To add or replace a node, run `inquest setup` once the machine is up. `inquest remove` "
         "removes a member.");
@@ -207,84 +149,90 @@ void change_nodes(const Dialogue& dialogue, Plan& plan) {
             optional.push_back(node.name());
     }
     if (optional.empty()) return;
-    for (const std::string& name : ask_some_of(dialogue, "New nodes to leave out", optional, {}))
+    for (const std::string& name : ask_some_of("New nodes to leave out", optional, {}))
         std::erase_if(plan.nodes, [&](const PlannedNode& node) { return node.name() == name; });
 }
 
-void change_topic(const Dialogue& dialogue, Plan& plan, Topic topic) {
+void change_topic(Plan& plan, Topic topic, const ReachWitness& reach) {
+    if (plan.is_for_witness() && topic != Topic::firewall) {
+        if (topic == Topic::fencing) return change_options(plan, topic);
+        return tell("Change that by `inquest setup` on a node that runs VMs.");
+    }
     switch (topic) {
-        case Topic::nodes: return change_nodes(dialogue, plan);
-        case Topic::paths: return change_paths(dialogue, plan);
+        case Topic::nodes: return change_nodes(plan);
+        case Topic::paths: return change_paths(plan);
         case Topic::fencing:
-            for (PlannedNode* node :
-                 ask_nodes(dialogue, plan, "Nodes whose BMC or its password changes"))
-                change_bmc(dialogue, plan, *node);
-            return change_options(dialogue, plan, topic);
+            for (PlannedNode* node : ask_nodes(plan, "Nodes whose BMC or its password changes"))
+                change_bmc(plan, *node);
+            change_options(plan, topic);
+            return ask_panic_delay(plan);
         case Topic::watchdogs:
-            for (PlannedNode* node : ask_nodes(dialogue, plan, "Nodes whose watchdog changes"))
-                change_watchdog(dialogue, *node);
-            return change_options(dialogue, plan, topic);
+            for (PlannedNode* node : ask_nodes(plan, "Nodes whose watchdog changes"))
+                change_watchdog(*node);
+            return change_options(plan, topic);
         case Topic::recovery:
-        case Topic::guests: return change_options(dialogue, plan, topic);
-        case Topic::messages: return change_messages(dialogue, plan);
-        case Topic::firewall: return ask_firewall(dialogue, plan);
+        case Topic::guests: return change_options(plan, topic);
+        case Topic::timing:
+            tell(
+                "A node that is cut off from the others stops its VMs when its lease ends. A "
+                "failover by the watchdog waits that long. `inquest config push` sets any other "
+                "timing.");
+            return change_options(plan, topic);
+        case Topic::witness: return ask_witness(plan, reach);
+        case Topic::messages: return change_messages(plan);
+        case Topic::firewall: return ask_firewall(plan);
         case Topic::arming:
             if (plan.state.armed == Armed::yes)
                 return tell("`inquest disarm` disarms the cluster.");
-            plan.choices["arm"] =
-                says_yes(dialogue, "Arm the cluster at the end?", ends_armed(plan));
+            plan.choices["arm"] = user_agrees("Arm the cluster at the end?", ends_armed(plan));
     }
 }
 
 }  // namespace
 
-void complete_plan(const Dialogue& dialogue, Plan& plan) {
-    if (const Names cards = cards_of_unknown_switches(plan); !cards.empty()) {
-        tell("Look at the cables of " + listing(cards) +
-             ". A stack that reboots as a whole is one switch.");
-        if (dialogue.confirms({"one_switch", "Do these cards share one switch?", "no"}))
-            share_one_switch(plan);
-    }
-    for (const PlannedPath& path : plan.paths) {
-        if (path.kind == PathKind::disk) ask_addresses(dialogue, plan, path);
-    }
-    ask_missing_bmcs(dialogue, plan);
-    if (plan.is_first_setup() && plan.messages.empty() && plan.state.notify_targets.empty())
-        ask_mail(dialogue, plan, plan.earlier);
+void complete_plan(Plan& plan, const ReachWitness& reach) {
+    // The run that has made a token has asked the questions that concern the whole cluster.
+    const bool leads = plan.token.empty() && !plan.is_for_witness();
+    complete_paths(plan);
+    if (leads && plan.is_for_one_node) ask_nodes_to_invite(plan);
+    if (leads && lacks_witness(plan)) ask_witness(plan, reach);
+    ask_missing_bmcs(plan);
+    if (!leads) plan.messages.clear();
+    if (leads && plan.is_first_setup() && plan.messages.empty() &&
+        plan.state.notify_targets.empty())
+        ask_mail(plan, plan.earlier);
     if (!plan.has_new_nodes() && !plan.is_first_setup()) return;
     if (members_have_rules(plan) && nftables_nodes(plan).empty())
         plan.opens_firewall = !has_all_rules(plan);
     else if (has_firewall(plan))
-        ask_firewall(dialogue, plan);
+        ask_firewall(plan);
 }
 
-bool agree_on_plan(const Dialogue& dialogue, Plan& plan) {
+bool agree_on_plan(Plan& plan, const ReachWitness& reach) {
+    std::map<std::string, Topic> lines;
+    for (int number = 1; number <= static_cast<int>(Topic::witness); ++number)
+        lines[std::to_string(number)] = static_cast<Topic>(number);
     const auto check = [&](const std::string& typed) -> Objection {
         const std::string word = lower_case(typed), fault = fault_of(plan);
         if (word == "y" || word == "yes")
             return fault.empty() ? std::nullopt : Objection(Error{fault});
-        if (word == "n" || word == "no" || (word.size() == 1 && word >= "1" && word <= "9"))
-            return std::nullopt;
-        return Error{"answer yes, no, or a number from 1 to 9"};
+        if (word == "n" || word == "no" || lines.contains(word)) return std::nullopt;
+        return Error{"answer yes, no, or the number of a line"};
     };
     const bool may_split = !plan.state.founded() && !plan.unreached.empty();
     for (;;) {
         print("\n" + plan_text(plan));
         if (may_split)
             tell("If a node that was not reached has a cluster, this would make a second one.");
-        const char answer =
-            lower_case(
-                dialogue.ask({"plan.apply",
-                              "Apply this plan? (yes, no, or the number of a line to change)",
-                              may_split ? "no" : "yes", check}))
-                .front();
-        if (answer == 'y' || answer == 'n') return answer == 'y';
-        change_topic(dialogue, plan, static_cast<Topic>(answer - '0'));
+        const std::string answer = lower_case(
+            ask_user({"plan.apply", "Apply this plan? (yes, no, or the number of a line to change)",
+                      may_split ? "no" : "yes", check}));
+        if (!lines.contains(answer)) return means_yes(answer);
+        change_topic(plan, lines.at(answer), reach);
     }
 }
 
-void replace_failed_watchdog(const Dialogue& dialogue, Plan& plan, PlannedNode& node,
-                             const std::string& instead) {
+void replace_failed_watchdog(Plan& plan, PlannedNode& node, const std::string& instead) {
     const std::vector<Option> agreed = options_of(plan);
     std::vector<Watchdog>& others = node.facts.watchdogs;
     std::erase_if(others, [&](const Watchdog& one) { return one.name == node.watchdog.name; });
@@ -296,31 +244,29 @@ void replace_failed_watchdog(const Dialogue& dialogue, Plan& plan, PlannedNode& 
         tell(node.name() + " gets " + instead + " too.");
     } else {
         if (has_none && !others.empty()) node.watchdog = others.front();
-        change_watchdog(dialogue, node);
+        change_watchdog(node);
     }
     // The accepted plan may not have named the risk of this watchdog.
     for (const Option& option : options_of(plan)) {
-        if (std::ranges::count(agreed, option.key, &Option::key) == 0)
-            ask_option(dialogue, plan, option);
+        if (std::ranges::count(agreed, option.key, &Option::key) == 0) ask_option(plan, option);
     }
 }
 
-void change_messages(const Dialogue& dialogue, Plan& plan) {
+void change_messages(Plan& plan) {
     const Keys before = std::exchange(plan.messages, {});
     tell("`inquest notify` also sets up ntfy, Slack, Teams and Gotify, and removes a target.");
     if (plan.nodes.front().facts.can_notify_proxmox &&
-        says_yes(dialogue, "Send the messages through Proxmox VE?",
-                 !before.contains("notify.mail"))) {
+        user_agrees("Send the messages through Proxmox VE?", !before.contains("notify.mail"))) {
         plan.messages["notify_proxmox"] = "yes";
         return;
     }
-    ask_mail(dialogue, plan, before);
+    ask_mail(plan, before);
     if (plan.messages.contains("notify.user"))
-        plan.messages["notify.from"] = dialogue.ask(
+        plan.messages["notify.from"] = ask_user(
             {"notify.from", "Sender's address", value_in(before, "notify.from", "default")});
 }
 
-void confirm_replacements(const Dialogue& dialogue, const Plan& plan) {
+void confirm_replacements(const Plan& plan) {
     for (const PlannedNode& node : plan.nodes) {
         if (node.entry != PlannedNode::Entry::replaces) continue;
         tell(
@@ -328,9 +274,9 @@ void confirm_replacements(const Dialogue& dialogue, const Plan& plan) {
                         "reinstalled. If it still runs, its VMs may run twice and corrupt their "
                         "disks. Check its power LEDs and cables.",
                         node.name()));
-        if (dialogue.ask({"plan.off",
-                          "Type " + node.name() + " if you have seen that the old one runs no more",
-                          "no"}) != node.name())
+        if (ask_user({"plan.off",
+                      "Type " + node.name() + " if you have seen that the old one runs no more",
+                      "no"}) != node.name())
             stop("nothing has changed",
                  "switch the old " + node.name() + " off, and run `inquest setup` again");
     }

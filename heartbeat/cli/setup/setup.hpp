@@ -1,4 +1,4 @@
-// inquest setup: one plan for all nodes where a person and ssh are at hand, else the wizard of one.
+// inquest setup: a plan for all nodes or for this one at a terminal, or else an answer file.
 #pragma once
 
 #include "heartbeat/cli/setup/steps/session.hpp"

@@ -23,7 +23,6 @@
 #include "vmguard/proxmox/config/corosync_timers.hpp"
 
 #include <algorithm>
-#include <array>
 #include <unistd.h>
 
 namespace inquest::cli::setup {
@@ -150,7 +149,8 @@ void add_networks(const Hardware& hardware, const std::vector<config::LocalAddre
                                   .device = path.device,
                                   .is_rdma = path.address.starts_with("rdma:"),
                                   .is_recommended = path.is_recommended,
-                                  .cards = path.cards});
+                                  .cards = path.cards,
+                                  .remark = path.remark});
     }
 }
 
@@ -160,6 +160,10 @@ std::string survey_text(const Session& session) {
     const Hardware hardware = find_hardware();
     add_networks(hardware, config::addresses_here().value_or(std::vector<config::LocalAddress>{}),
                  facts);
+    for (Network& network : facts.networks) {
+        if (!corosync_link(network.address).empty()) network.remark.insert(0, "(corosync) ");
+    }
+    facts.disks = hardware.disks;
     add_watchdogs(session, facts);
     add_features(session.command, facts);
     add_machine(facts);
@@ -174,13 +178,6 @@ std::string survey_text(const Session& session) {
     if (backup) add_membership(session, backup->state, hardware.network, facts);
     add_ceph_monitor(facts);
     return encode_facts(facts, backup ? written : "");
-}
-
-std::string short_host_name() {
-    std::array<char, 256> whole{};
-    ::gethostname(whole.data(), whole.size() - 1);
-    const std::string name(whole.data());
-    return lower_case(name.substr(0, name.find('.')));
 }
 
 }  // namespace inquest::cli::setup

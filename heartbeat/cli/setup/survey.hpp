@@ -17,7 +17,4 @@ void add_networks(const Hardware& hardware, const std::vector<config::LocalAddre
 /// The text for decode_facts().
 std::string survey_text(const Session& session);
 
-/// The first part of the host name, in lower case.
-std::string short_host_name();
-
 }  // namespace inquest::cli::setup

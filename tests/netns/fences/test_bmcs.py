@@ -41,8 +41,9 @@ def test_the_wizard_offers_redfish_and_stores_a_missing_cipher_suite(lab: Lab) -
         bmc.power = "On"
         # This user has no IPMI login.
         screen = at_terminal(lab, "n1", {
-            "Watchdog": "none", "this node's BMC": ipmi["n1"], "IPMI user": USER,
-            "Password": PASSWORD, "Redfish": "443", "certificate": "yes", "nodes to invite": "n2",
+            "BMC address": ipmi["n1"], "IPMI user": USER, "Password": PASSWORD,
+            "Apply": "4", "whose watchdog": "n1", "Watchdog of": "none",
+            "Redfish": "443", "certificate": "yes", "nodes to invite": "n2",
             "only one machine": "yes", "n2 on lan-a": address(lab, "n2"),
         })
         expect("fence_redfish" in settings(lab), "the device uses Redfish")

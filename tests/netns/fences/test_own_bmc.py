@@ -10,7 +10,7 @@ import fencing
 import power
 from bmc import Bmc
 from check import eventually, expect, needs, status
-from lab_steps.setup import PASSWORD, at_terminal, scripted
+from lab_steps.setup import PASSWORD, Answers, at_terminal, scripted
 from laboratory import Lab
 
 # A lab has no IPMI driver, so in-band calls reach the node's simulated BMC over the network.
@@ -107,7 +107,12 @@ def test_the_wizard_tests_a_stored_bmc_and_a_truncated_push_keeps_it(lab: Lab) -
             expect("is truncated" in pushed.err and shown(lab, "n3") == whole, f"{pushed}")
 
         new.power = False
-        at_terminal(lab, "n3", {"Watchdog": "none", "Keep bmc-n3": "", "node's BMC": "none"})
+        no_watchdog: Answers = {"whose watchdog": "n3", "Watchdog of": "none"}
+        screen = at_terminal(lab, "n3", {"Apply": "4", **no_watchdog})
+        expect("Warning: nothing shows that bmc-n3" in screen, "the plan of one node tests it")
+        at_terminal(lab, "n3", {
+            "Apply": ["3", "4"], "whose BMC": "n3", "BMC address": "none", **no_watchdog,
+        })
         expect(port_of_n3() == 0, "at a terminal a wrong BMC can be removed")
         old.power = True
         wizard(old)

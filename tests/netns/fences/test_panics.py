@@ -112,7 +112,7 @@ def test_the_wizard_turns_it_on_and_a_taken_port_only_warns(lab: Lab) -> None:
     with socket_in(lab.record(), "n1") as other:
         other.bind(("0.0.0.0", PORT))
         done = scripted(lab, "n1", f'{answers}announce_panics = true\npanic_delay = "5m"\n')
-        expect(done.code == 0 and "crash dump" in done.out, f"it names the cost: {done}")
+        expect(done.code == 0 and "crash dump" in " ".join(done.out.split()), f"the cost: {done}")
         expect(doctor(lab, "n1", "panics of peers")["state"] == "warning", "the port is taken")
     eventually(lambda: doctor(lab, "n1", "panics of peers")["state"] == "ok", "then it listens")
     written = lab.must("n1", "cat", "/etc/inquest/node.toml").out
@@ -125,12 +125,13 @@ def test_the_wizard_turns_it_on_and_a_taken_port_only_warns(lab: Lab) -> None:
 def test_a_host_that_cannot_announce_is_promised_nothing(lab: Lab) -> None:
     lab.must("n1", "install", "-D", "/dev/null", "/run/systemd/container")
     answers = 'cluster = "prod"\nwatchdog = "none"\nbmc.address = "none"\n'
-    said = " ".join(scripted(lab, "n1", answers).out.split())
-    expect("cannot announce a kernel panic: a container" in said, f"the wizard says why: {said}")
-    expect("this node at once" not in said, f"and promises nothing: {said}")
+    expect(scripted(lab, "n1", answers).code == 0, "the node is set up")
     off = doctor(lab, "n1", "kernel panics")["what"]
     expect("a container" in off and "faster" not in off, f"nor does doctor: {off}")
-    said = scripted(lab, "n1", f'{answers}announce_panics = true\npanic_delay = "5m"\n').out
+    done = scripted(lab, "n1", f'{answers}announce_panics = true\npanic_delay = "5m"\n')
+    said = " ".join(done.out.split())
+    expect("cannot announce a kernel panic: a container" in said, f"the wizard says why: {said}")
+    expect("broadcasts its own" not in said, f"and promises nothing: {said}")
     expect("`panic_delay` has no effect" in said, f"no dump is promised: {said}")
     own = doctor(lab, "n1", "own panic")["what"]
     expect(own.startswith("not announced; a container"), f"doctor says why: {own}")

@@ -83,8 +83,10 @@ def test_no_fencing_a_wrong_bmc_and_two_votes(lab: Lab) -> None:
         bmcs["n1"].power = True
         follow(lab, items[wrong], "inquest fence confirm")
         await_items(lab, TWO, votes, unfenced)
-        wizard(lab, printed(items[unfenced], "inquest setup")[0], {"Trust watchdog": "yes"})
+        wizard(lab, printed(items[unfenced], "inquest setup")[0], {
+            "Apply": "4", "whose watchdog": "n2", "Watchdog of n2": "watchdog-mux",
+        })
         await_items(lab, TWO, votes)
         (token,) = wizard(lab, printed(items[votes], "inquest setup")[0], inviting(lab, "n3"))
-        wizard(lab, "n3", {"Create": "join", "Token": token})
+        wizard(lab, "n3", {"Create": "join", "Token": token, **login(bmcs["n3"])})
         await_no_item(lab, THREE)

@@ -174,7 +174,8 @@ def try_sizes(member: Trial, bare: Trial) -> None:
     bare.huge(f"inquest join {INPUT}", "not a token")
     bare.huge(f"inquest ledger restore {INPUT}", "backup")
     bare.expect_refusal("inquest join - </dev/zero", "not a token")
-    bare.expect_refusal("inquest setup </dev/zero", "1 MiB")
+    typed = "script -qec 'stty raw -echo; inquest setup --this-node' /dev/null </dev/zero"
+    bare.expect_refusal(typed, "1 MiB")
 
 
 def try_secrets(member: Trial) -> None:

@@ -34,7 +34,7 @@ from lab_steps.commands import NOBODY
 from lab_steps.disk_path import await_disk, condemnations, everybody_on
 from lab_steps.migration_tls import set_up
 from lab_steps.notify import add, await_message, notify, start_inbox, start_notifier
-from lab_steps.setup import address
+from lab_steps.setup import address, at_terminal
 from laboratory import Lab
 from plan import BEAT_PORT, DISK_INSIDE
 from service_lab import set_recovery
@@ -248,8 +248,8 @@ def test_an_expired_token_opens_nothing(lab: Lab) -> None:
     expect(said.code == 1 and f"UDP port {BEAT_PORT}" in said.err, f"no member answers: {said}")
     lab.heal_all()
     eventually(lambda: member_of(lab, "n1", "n2")["expired"], "the invitation expires")
-    said = lab.run("n2", "inquest", "setup", "--this-node", text=9 * "\n")
-    expect("the token has expired" in said.err, f"the coordinator refuses it: {said}")
+    screen = at_terminal(lab, "n2", {"Token": "same"})
+    expect("the token has expired" in screen, "the coordinator refuses it")
     expect(lab.run("n2", "test", "-e", KEYS).code != 0, "n2 has no keys")
     lab.join("n1", "n2")
 

@@ -19,6 +19,7 @@ Answers = dict[str, str | list[str]]
 EXAMPLES = ROOT / "packaging/unattended"
 PASSWORD = "let-me-in"
 ON_SW_A = "192.0.2.60"
+NO_BMC: Answers = {"BMC address": "none"}
 
 
 def trusting_the_mux(text: str) -> str:
@@ -26,7 +27,7 @@ def trusting_the_mux(text: str) -> str:
     *_, question = text.splitlines()
     if question.startswith("Apply") and "do not trust the mux" in " ".join(text.split()):
         return "4"
-    return "yes" if question.startswith(("Trust watchdog-mux", "Trust the mux")) else ""
+    return "yes" if question.startswith("Trust the mux") else ""
 
 
 def at_terminal(lab: Lab, node: str, answers: Answers, flags: str = "--this-node",
@@ -97,7 +98,12 @@ def wizard(lab: Lab, node: str, answers: Answers) -> list[str]:
 
 
 def login(bmc: Bmc) -> Answers:
-    return {"node's BMC": f"{bmc.address}:{bmc.port}", "IPMI user": bmc.user, "Password": PASSWORD}
+    return login_at(f"{bmc.address}:{bmc.port}")
+
+
+def login_at(bmc: str) -> Answers:
+    """For the plan of one node."""
+    return {"BMC address": bmc, "IPMI user": "inquest", "Password of the BMC": PASSWORD}
 
 
 def inviting(lab: Lab, *nodes: str) -> Answers:

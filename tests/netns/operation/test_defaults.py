@@ -6,7 +6,7 @@ import tomllib
 from typing import Any
 
 from check import expect, needs, status
-from lab_steps.setup import at_terminal, scripted
+from lab_steps.setup import NO_BMC, at_terminal, scripted
 from laboratory import Lab
 
 
@@ -20,7 +20,9 @@ def test_the_three_ways_found_the_same_cluster(lab: Lab) -> None:
     lab.must("n1", "inquest", "init", "--cluster", "one", "--node", "n1", *plan.fated("n1"))
     said = scripted(lab, "n2", "cluster = 'two'\nwatchdog = 'none'\n")
     expect(said.code == 0, f"{said}")
-    at_terminal(lab, "n3", {"Create": "create", "Watchdog": "none", "netconsole": "no"})
+    at_terminal(lab, "n3", {
+        "Create": "create", **NO_BMC, "Apply": "4", "whose watchdog": "n3", "Watchdog of": "none",
+    })
     one, two, three = (agreed(lab, node)["recovery"] for node in ("n1", "n2", "n3"))
     expect(one == two and one["power_on"] and one["on_storage_loss"] == "recover", f"{one} {two}")
     # The wizard asks for power_on only once a node has a power device.

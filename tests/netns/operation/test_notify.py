@@ -149,7 +149,7 @@ def test_the_wizard_sends_a_test_mail(lab: Lab) -> None:
     lab.must("n1", "touch", "/run/watchdog-mux.sock")
     screen = at_terminal(lab, "n1", {
         "Create": "create", "Mail addresses": ["admin@", "admin@example.org", "admin@example.org"],
-        "SMTP server": [f"{host}:26", host], "Answer again": "yes", "this node's BMC": "none",
+        "SMTP server": [f"{host}:26", host], "Answer again": "yes", "BMC address": "none",
     })
     expect("FAILED" in screen and "END=0" in screen, "a wrong port is found, and corrected")
     expect(len(received(lab, "admin@example.org")) == 1, "the test mail has arrived")

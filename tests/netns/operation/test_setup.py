@@ -10,7 +10,7 @@ import power
 from check import await_all, eventually, expect, expect_one_error, needs, status
 from console import CTRL_C, tokens_on
 from guests import start_guarded
-from lab_steps.setup import EXAMPLES, PASSWORD, address, at_terminal, bmcs, scripted
+from lab_steps.setup import EXAMPLES, PASSWORD, address, at_terminal, bmcs, login_at, scripted
 from laboratory import Lab
 from plan import DISK_INSIDE
 
@@ -24,7 +24,7 @@ def shrink_to_nothing(lab: Lab) -> None:
     lab.stop_daemon("n1")
     lab.start("n1")
     screen = at_terminal(lab, "n1", {})
-    expect("node n1 of the cluster prod" in screen and "END=0" in screen, "the last node works")
+    expect("n1 in the cluster prod" in screen and "END=0" in screen, "the last node works")
     lab.write("n1", "cluster.toml", "damaged")
     narrow = lab.run("n1", "script", "-qc", "stty cols 40; inquest setup >/dev/null", "/dev/null")
     expect("configuration is invalid" in " ".join(narrow.out.split()), f"{narrow}")
@@ -38,15 +38,17 @@ def test_mistakes_and_ctrl_c(lab):
     with bmcs(lab) as bmc:
         at_terminal(lab, "n1", {"Create": "create", "share one switch": CTRL_C})
         expect(not power.is_configured(lab.record(), "n1"), "nothing is written yet")
-        login: dict[str, str | list[str]] = {"this node's BMC": bmc["n1"], "IPMI user": "inquest"}
+        login = login_at(bmc["n1"])
         screen = at_terminal(lab, "n1", {
-            "Create": ["", "create"], "of the cluster": ["My Cluster", "prod"],
-            "Paths": ["eth9", "eth0 lan-b"], **login, "Password": CTRL_C,
+            "Create": ["", "create"], **login, "Apply": ["1", "2", CTRL_C],
+            "of the cluster": ["My Cluster", "prod"], "Paths": ["eth9", "eth0"],
         })
         expect(screen.count("Not accepted") == 3 and "END=130" in screen, "three mistakes")
+        expect(screen.count("ONE path only") == 1, "the plan says what one path costs")
+        expect(not power.is_configured(lab.record(), "n1"), "a plan writes nothing")
         screen = at_terminal(lab, "n1", {
-            **login, "Password": ["wrong", PASSWORD], "nodes to invite": "n2",
-            "n2 on lan-a": [address(lab, "n1"), address(lab, "n2")],
+            "Create": "create", **login, "Password of the BMC": ["wrong", PASSWORD],
+            "nodes to invite": "n2", "n2 on lan-a": [address(lab, "n1"), address(lab, "n2")],
         })
         expect("FAILED" in screen and "n2 has not joined" in screen, "it says what is missing")
         (token,) = tokens_on(screen)
@@ -56,9 +58,14 @@ def test_mistakes_and_ctrl_c(lab):
         mailed = "inquest-join-\n" + textwrap.fill(token.removeprefix("inquest-join-"), 80)
         screen = at_terminal(lab, "n2", {
             "Create": "join", "Token": ["hello", mailed],
-            "Password": ["wrong", PASSWORD], "this node's BMC": [bmc["n1"], bmc["n2"]],
+            "BMC address": [bmc["n1"], bmc["n2"]], "Password of the BMC": PASSWORD,
+            "the other BMCs": ["wrong", PASSWORD],
         })
-        expect(screen.count("full-size messages, 1 node") == 2, "both paths are tested")
+        expect("that is the address of bmc-n1" in screen, "a neighbour's BMC is refused")
+        expect("testing its paths" in screen, "the paths are tested")
+        await_all(lab, "alive")
+        expect(len(status(lab, "n1")["peers"][0]["paths"]) == 2, "n2 is on both paths")
+        expect(lab.must("n2", "ls", "/etc/inquest/fence").out == "bmc\n", "one password serves")
         expect("Missing: a third vote" in screen and "END=0" in screen, "two nodes are too few")
         expect(not status(lab, "n1")["armed"], "Enter does not arm a cluster with gaps")
         lab.must("n1", "inquest", "fence", "test", "n2")
@@ -82,7 +89,7 @@ def test_wrong_answers_change_nothing(lab):
     example = (EXAMPLES / "answers.toml").read_text()
     public = "umask 022; cat >/tmp/a; inquest setup --answers /tmp/a"
     expect_one_error(lab.run("n1", "sh", "-c", public, text=example).err, "chmod 600")
-    expect_one_error(lab.run("n1", "inquest", "setup").err, "the input has ended")
+    expect_one_error(lab.run("n1", "inquest", "setup", text="create\n").err, "need a terminal")
     expect(not power.is_configured(lab.record(), "n1"), "the node is still bare")
 
 

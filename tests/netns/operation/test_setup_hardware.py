@@ -82,7 +82,7 @@ def test_a_new_password_reaches_a_witness_or_is_left_to_do(lab: Lab) -> None:
         placed = lab.record().plan.placed("n3")
         token = lab.must("n1", "inquest", "invite", "n3", "--role", "witness", *placed).out
         lab.must("n3", "inquest", "join", "-", text=token)
-        at_terminal(lab, "n3", {"of bmc-n1": PASSWORD, "of bmc-n2": PASSWORD, "Mail": "none"}, "")
+        at_terminal(lab, "n3", {"of bmc-n1": PASSWORD, "of bmc-n2": PASSWORD}, "")
         push(lab, settings(lab).replace('"operator"', '"administrator"'))
         lab.must("n1", "inquest", "arm")
 
@@ -99,5 +99,5 @@ def test_a_new_password_reaches_a_witness_or_is_left_to_do(lab: Lab) -> None:
         expect(remedies == ["rm -f /etc/inquest/fence/bmc-n2"], f"it names the file: {remedies}")
         expect("is complete" not in screen, "something is left")
         lab.must("n3", *remedies[0].split())
-        at_terminal(lab, "n3", {"of bmc-n2": PASSWORD, "Mail": "none"}, "")
+        at_terminal(lab, "n3", {"of bmc-n2": PASSWORD}, "")
         lab.must("n3", "inquest", "fence", "test", "n2")

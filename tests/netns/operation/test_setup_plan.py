@@ -12,7 +12,7 @@ import power
 import wires
 from bmc import Bmc
 from check import eventually, expect, needs, status
-from console import CTRL_C
+from console import CTRL_C, tokens_on
 from guests import await_boot, expect_no_twins, start_guarded
 from lab_steps.health import expect_sound
 from lab_steps.migration_tls import start_services
@@ -119,6 +119,37 @@ def test_an_interrupted_run_continues_and_a_node_adds_itself(lab: Lab) -> None:
         lab.must("n3", "inquest", "fence", "test", "n1")
         after = lab.must("n1", "inquest", "config", "show").out
         expect(tomllib.loads(after) == tomllib.loads(before), "nothing else has changed")
+
+
+@needs(nodes=3, **HOSTS, live_moves=True, slow=True, bound=900)
+def test_one_run_arms_two_nodes_and_a_witness(lab: Lab) -> None:
+    Sshd(lab)
+    with bmcs_on_a_switch(lab) as bmcs:
+        by_hand = f"lan-a back={address(lab, 'n1', 1)}"
+        set_up_all(lab, "n1", {
+            "other nodes": "n2", "The witness": ["n2", "n3"], "Mail": "none",
+            **logins_of(bmcs, THREE[:2]), "Apply": "2", "Paths to use": by_hand,
+        })
+        agreed = tomllib.loads(lab.must("n3", "inquest", "config", "show").out)
+        expect([one["name"] for one in agreed["path"]] == ["lan-a", "back"], f"{agreed}")
+        expect(agreed["node"][2]["role"] == "witness", f"n3 is the witness: {agreed}")
+        expect(status(lab, "n3")["armed"] and status(lab, "n3")["voters"] == 3, "three vote")
+        expect(lab.run("n3", "ls", "/etc/inquest/fence").out == "", "it needs no password")
+
+
+@needs(nodes=3, **HOSTS, live_moves=True, slow=True, bound=900)
+def test_a_witness_without_ssh_gets_a_token(lab: Lab) -> None:
+    Sshd(lab).stop("n3")
+    with bmcs_on_a_switch(lab) as bmcs:
+        screen = at_terminal(lab, "n1", {
+            "other nodes": "n2", "The witness": "n3", "n3 on lan-a": address(lab, "n3"),
+            "Mail": "none", **logins_of(bmcs, THREE[:2]),
+        }, "")
+        expect("n3 has to join first" in screen and "END=0" in screen, "it does not arm yet")
+        screen = at_terminal(lab, "n3", {"Create": "join", "Token": tokens_on(screen)})
+        expect("This witness is ready" in screen and "Password" not in screen, "it joins")
+        lab.must("n1", "inquest", "arm")
+        expect(status(lab, "n1")["voters"] == 3, "three vote")
 
 
 def replace_the_owner_of_a_vm(lab: Lab, first: Answers) -> None:

@@ -18,8 +18,8 @@ from service_lab import on_switch, switch
 from watchdog import Mux
 
 ASKED_ONCE = (
-    "kernel panics? [", "Trust watchdog-mux? [", "for all BMCs?", "from this node? [",
-    "live migration? [", "storage hangs? [", "nodes to invite",
+    "work here)? [", "twice)? [", "for all BMCs?", "Mail addresses", "restarts once)? [",
+    "nodes to invite",
 )
 
 
@@ -81,12 +81,14 @@ def test_one_run_a_node_with_a_password_for_each_bmc(lab: Lab) -> None:
     start_notifier(lab, "n1")
     with bmcs_with_own_passwords(lab) as bmcs:
         def run(node: str, answers: Answers) -> str:
-            passwords = {f"of bmc-{one}": bmcs[one].password for one in ("n1", "n2", "n3")}
-            own: Answers = {**login(bmcs[node]), "Password": []}
+            others = {"n1", "n2", "n3"} - {node}
+            passwords = {f"of bmc-{one}": bmcs[one].password for one in others}
+            own: Answers = {**login(bmcs[node]), "Password of the BMC": bmcs[node].password}
             return at_terminal(lab, node, {**answers, **own, **passwords})
 
         first = run("n1", {
-            "Create": "create", "all BMCs": "no", "netconsole": "no", "live migration": "no",
+            "Create": "create", "all BMCs": "no", "Apply": ["3", "6"],
+            "netconsole": "no", "Migrate live": "no",
             "Mail addresses": "admin@example.org", "SMTP server": host, **inviting(lab, "n2", "n3"),
         })
         tokens = tokens_on(first)
@@ -121,11 +123,13 @@ def test_a_missing_password_is_named(lab: Lab) -> None:
         set_up(lab, "n1", "cluster = 'lab'")
         token = lab.must("n1", "inquest", "invite", "n2", *lab.record().plan.placed("n2")).out
         set_up(lab, "n1", bmc_table(bmcs["n1"]))
-        # These lines fit release 0.4, which asks for no BMC that is newer than the token.
-        lines = ["join", token.strip(), "", f"{ON_SW_A}:9602", "", "no", bmcs["n2"].password]
-        piped = lab.run("n2", "inquest", "setup", text="\n".join(lines) + 9 * "\n", timeout=300)
-        expect(piped.code == 0 and "Not accepted" not in piped.out, f"{piped}")
-        expect("Missing: the password of bmc-n1 on n2" in piped.out, f"{piped}")
+        # bmc-n1 is newer than the token, and the person does not have its password.
+        screen = at_terminal(lab, "n2", {
+            "Create": "join", "Token": token.strip(), **login(bmcs["n2"]), "all BMCs": "no",
+            "Password of the BMC": bmcs["n2"].password, "of bmc-n1": "later",
+        })
+        expect("END=0" in screen and "Not accepted" not in screen, screen)
+        expect("Missing: the password of bmc-n1 on n2" in screen, screen)
         expect_no_restart(lab)
         repair_beside_a_missing_password(lab)
 

@@ -8,7 +8,7 @@ import tomllib
 import power
 from check import ask, eventually, expect, needs, status
 from lab_steps.board import BOARD, SERVER, watchdog_of
-from lab_steps.setup import PASSWORD, at_terminal, bmcs, scripted
+from lab_steps.setup import NO_BMC, PASSWORD, at_terminal, bmcs, login_at, scripted
 from laboratory import Lab
 from watchdog import Mux
 
@@ -66,10 +66,9 @@ def test_the_mux_counts_where_it_is_trusted(lab: Lab) -> None:
             lab.must(node, "rm", Mux.SOCKET)
             muxes.enter_context(Mux(lab, node, 60, 10))
         screen = at_terminal(lab, "n1", {
-            "Create": "create", "node's BMC": bmc["n1"], "IPMI user": "inquest",
-            "Password": PASSWORD, "Trust watchdog-mux? [no]": "yes",
+            "Create": "create", **login_at(bmc["n1"]), "run a VM twice)? [no]": "yes",
         })
-        expect("a VM may run twice" in screen and "END=0" in screen, "it names the risk")
+        expect("may run a VM twice" in screen and "END=0" in screen, "it names the risk")
         expect("trusted_because" in watchdog_of(lab, "n1"), "a person can trust the mux")
 
         screen = join(lab, "n2", bmc["n2"])
@@ -110,16 +109,17 @@ def test_the_mux_counts_where_it_is_trusted(lab: Lab) -> None:
 def test_the_boards_watchdog_beside_the_mux(lab: Lab) -> None:
     for node in ("n1", "n2", "n3"):
         lab.must(node, "sh", "-ec", SERVER + BOARD)
-    screen = at_terminal(lab, "n1", {"Create": "create", "of the cluster": "one"})
-    expect("Watchdog [iTCO_wdt]" in screen and "finds no watchdog" in screen, "it is switched off")
+    screen = at_terminal(lab, "n1", {"Create": "create", **NO_BMC})
+    expect("n1: iTCO_wdt" in screen and "iTCO_wdt does not work" in screen, "it is switched off")
     expect(watchdog_of(lab, "n1") == {"device": "watchdog-mux"}, "so the mux is proposed next")
-    expect("feeds softdog" in screen and "Trust" not in screen, "softdog gets no offer of trust")
+    expect("Trust" not in screen, "softdog gets no offer of trust")
+    expect("feeds softdog" in screen, "the run says why")
     set_up(lab, "n1", "trust_watchdog = true")
     expect(watchdog_of(lab, "n1") == {"device": "watchdog-mux"}, "also not from a file")
     expect(lab.run("n1", "test", "-e", DROP_IN).code == 1, "and no driver loads at a boot")
 
     lab.must("n2", "touch", "/run/enabled")
-    at_terminal(lab, "n2", {"Create": "create", "of the cluster": "two"})
+    at_terminal(lab, "n2", {"Create": "create", **NO_BMC})
     expect(watchdog_of(lab, "n2") == {"device": "identity:iTCO_wdt"}, "Enter takes the board's")
     expect("} iTCO_wdt" in lab.must("n2", "cat", DROP_IN).out, "it loads after the mux's driver")
     lab.must("n2", "test", "-L", "/etc/systemd/system/sleep.target")
@@ -133,10 +133,10 @@ def test_the_boards_watchdog_beside_the_mux(lab: Lab) -> None:
 @needs(nodes=1, members="nobody")
 def test_only_a_persons_answer_trusts_the_mux(lab: Lab) -> None:
     with Mux(lab, "n1", 60, 10):
-        screen = at_terminal(lab, "n1", {"Create": "create"}, otherwise=lambda text: "")
-        expect("Trust watchdog-mux? [no]" in screen, "the wizard proposes no")
-        piped = lab.run("n1", "inquest", "setup", text="yes\n" + 20 * "\n", timeout=180)
-        expect("Trust watchdog-mux? No" in piped.out, f"a pipe is not asked: {piped}")
+        screen = at_terminal(lab, "n1", {"Create": "create", **NO_BMC}, otherwise=lambda text: "")
+        expect("do not trust the mux" in screen, "the plan proposes no")
+        piped = lab.run("n1", "inquest", "setup", text="yes\n" * 20)
+        expect(piped.code == 2 and "need a terminal" in piped.err, f"a pipe is not asked: {piped}")
         expect(watchdog_of(lab, "n1") == {"device": "watchdog-mux"}, "so its yes trusts nothing")
 
         own = lab.must("n1", "cat", "/etc/inquest/node.toml").out

@@ -6,7 +6,7 @@ from itertools import combinations, permutations
 
 from check import ask, await_all, eventually, expect, needs, path_states
 from console import CTRL_C
-from lab_steps.setup import at_terminal
+from lab_steps.setup import NO_BMC, at_terminal
 from laboratory import Lab
 from plan import number
 from wires import ip_batch
@@ -34,7 +34,7 @@ def address(lab: Lab, node: str) -> str:
 
 
 def found_cluster(lab: Lab) -> None:
-    screen = at_terminal(lab, "n1", {"Create": "create", "Paths": CTRL_C})
+    screen = at_terminal(lab, "n1", {"Create": "create", **NO_BMC, "Apply": "2", "Paths": CTRL_C})
     expect(f"[lan-a {MESH}]" in screen, "the wizard recommends the mesh, once")
     expect("routed over to-n2 and to-n3" in screen, "and names its links")
 

@@ -24,7 +24,7 @@ from lab_steps.condemnations import condemned
 from lab_steps.manual import run
 from lab_steps.output import await_words, said
 from lab_steps.proxmox import settled
-from lab_steps.setup import PASSWORD, at_terminal, bmcs
+from lab_steps.setup import at_terminal, bmcs, login_at
 from laboratory import Lab
 
 PAGE = "docs/reference/storage.md"
@@ -122,7 +122,7 @@ def test_the_page_by_hand(lab):
 def test_the_wizard_and_a_failover_on_proxmox(lab):
     start_guarded(lab, "n3", "vm1")
     for node in ("n1", "n2", "n3"):
-        screen = at_terminal(lab, node, {"through Ceph": "yes"})
+        screen = at_terminal(lab, node, {"Apply": "3", "in Ceph": "yes"})
         expect("END=0" in screen, "the wizard ends well")
         expect(("Ceph's key on n3" in screen) == (node != "n3"), "it names the next node")
     await_ready(lab)
@@ -139,13 +139,13 @@ def test_the_wizard_and_a_failover_on_proxmox(lab):
 @needs(nodes=2, vms=1, members="nobody", ceph="apart")
 def test_the_wizard_recommends_four_levels(lab):
     with bmcs(lab) as bmc:
-        login = {"this node's BMC": bmc["n1"], "IPMI user": "inquest", "Password": PASSWORD}
+        login = login_at(bmc["n1"])
         place = {"nodes to invite": "n2", "n2 on lan-a": addresses(lab, "n2")[0]}
         token = tokens_on(at_terminal(lab, "n1", {"Create": "create", **login, **place}))
         expect(election_timeout(lab) == 5, "Enter keeps Ceph's timers")
-        login = {"this node's BMC": bmc["n2"], "Password": PASSWORD}
+        login = login_at(bmc["n2"])
         at_terminal(lab, "n2", {"Create": "join", "Token": token, **login})
-        at_terminal(lab, "n2", {"timers": "yes"})
+        at_terminal(lab, "n2", {"Apply": "3", "timers": "yes"})
         expect(election_timeout(lab) == 2, "yes shortens them")
         for node in tomllib.loads(lab.must("n1", "inquest", "config", "show").out)["node"]:
             own = f"bmc-{node['name']}"

@@ -26,7 +26,8 @@ def set_up(lab: Lab, bmcs: dict[str, Bmc]) -> None:
     first: Answers = {"Create": "create", "share one switch": "yes"}
     tokens = wizard(lab, "n1", {**first, **login(bmcs["n1"]), **inviting(lab, "n2", "n3")})
     wizard(lab, "n2", {"Create": "join", "Token": tokens[0], **login(bmcs["n2"])})
-    screen = at_terminal(lab, "n3", {"Create": "join", "Token": tokens[1], **login(bmcs["n3"])})
+    last: Answers = {"Create": "join", "Token": tokens[1], **login(bmcs["n3"]), "Apply": "10"}
+    screen = at_terminal(lab, "n3", last)
     expect("may answer on the network that long" in screen, "the wizard says the price")
     expect(status(lab, "n3")["armed"], "Enter arms the cluster")
     agreed = tomllib.loads(lab.must("n3", "inquest", "config", "show").out)

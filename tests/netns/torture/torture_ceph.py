@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import contextlib
-import io
 
 import ceph_fencing
 import ceph_lab
@@ -12,7 +10,7 @@ import hypervisor
 import power
 import proxmox
 import wires
-from lab_steps.setup import wizard
+from lab_steps.setup import scripted
 from laboratory import Lab
 from shell import run
 
@@ -27,6 +25,11 @@ CUT = "add table inet ceph\n" + "".join(
 MENDED = "add table inet ceph; delete table inet ceph"
 #: Ceph waits ever longer for an OSD that fails every few minutes, and then the OSD gives up.
 FORGETFUL = {"mon_osd_adjust_heartbeat_grace": "false", "osd_max_markdown_count": "1000"}
+#: The lab's cluster has been armed, so setup turns on only what a file names.
+PROPOSED = "".join(f"{key} = true\n" for key in (
+    "ceph", "trust_watchdog", "mend_bonds", "recover_storage", "recover_network", "power_on",
+    "migrate_over_rdma", "long_lease", "live_migration", "guard_by_tag", "proxmox_page",
+))
 
 
 def set_up(lab: Lab) -> None:
@@ -34,8 +37,8 @@ def set_up(lab: Lab) -> None:
     for name, value in FORGETFUL.items():
         ceph_line.command(lab.name, "config set", who="global", name=name, value=value)
     for node in lab.record().plan.node_names():
-        with contextlib.redirect_stdout(io.StringIO()):
-            wizard(lab, node, {"Use netconsole": "no"})
+        done = scripted(lab, node, PROPOSED)
+        expect(done.code == 0, f"setup succeeds: {done}")
     # The wizard adds `self` when it sets a BMC up, but the lab brings its power strip along.
     shown = lab.must("n1", "inquest", "config", "show").out
     lab.write("n1", "wanted.toml", shown.replace('"strip", "ceph"]', '"strip", "ceph", "self"]'))

@@ -88,7 +88,7 @@ TEST_CASE_FIXTURE(OneSwitch, "setup: a cluster that exists keeps its lease") {
     SUBCASE("disarmed") { armed_index = 9; }
     SUBCASE("disarmed by release 0.3") { members[0].self_fencing.emplace(); }
     SUBCASE("its own timing") { timing.lease = 20s; }
-    SUBCASE("older nodes") { level = 3; }
+
     CHECK_FALSE(may_choose_lease(*this));
 }
 

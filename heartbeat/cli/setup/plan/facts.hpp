@@ -15,7 +15,7 @@ namespace inquest::cli::setup {
 using Names = std::vector<std::string>;
 
 /// Raise it when the facts or the parts change.
-inline constexpr int survey_format = 1;
+inline constexpr int survey_format = 2;
 
 /// A PathProposal with its subnet.
 struct Network {
@@ -28,6 +28,7 @@ struct Network {
     bool is_recommended = true;
     Names cards{};
     std::string panic_obstacle{};  ///< why it could carry no panic message
+    std::string remark{};
 };
 
 struct Watchdog {
@@ -44,6 +45,7 @@ struct Facts {
     std::uint16_t id = 0;    ///< of its files; 0: the node is bare
     std::string obstacle{};  ///< why it cannot be set up, and the remedy
     std::vector<Network> networks{};
+    Names disks{};        ///< unused ones of a storage network
     std::string bmc{};    ///< as the host reports it
     Watchdog watchdog{};  ///< of node.toml
     std::vector<Watchdog> watchdogs{};

@@ -2,6 +2,7 @@
 
 #include "heartbeat/cli/setup/plan/plan_paths.hpp"
 #include "heartbeat/cli/setup/steps/host_firewall.hpp"
+#include "heartbeat/cli/setup/steps/lease_choice.hpp"
 #include "heartbeat/cli/setup/steps/steps.hpp"
 #include "heartbeat/cli/setup/steps/stored_bmc.hpp"
 #include "heartbeat/config/fence_objections.hpp"
@@ -28,6 +29,13 @@ Entry entry_of(const Plan& plan, const PlannedNode& node) {
 void add_node(Plan& plan, const Facts& facts) {
     PlannedNode node{.facts = facts};
     node.entry = entry_of(plan, node);
+    if (const AgreedMember* member = plan.member(node);
+        member != nullptr && member->role == Role::witness) {
+        node.role = Role::witness;
+        node.facts.watchdogs.clear();
+        std::erase_if(node.facts.features,
+                      [](const auto& one) { return one.first != "announce_panics"; });
+    }
     const bool is_unfinished = plan.is_unfinished(node);
     if (!is_unfinished && facts.watchdog.counts &&
         std::ranges::none_of(plan.member(node)->fence.levels, has_self_fencing)) {
@@ -46,32 +54,6 @@ bool has_foreign_files(const Plan& plan, const PlannedNode& node) {
     return facts.id != 0 &&
            (member == nullptr || member->id.value != facts.id || facts.cluster != plan.cluster ||
             (facts.state && facts.state->uuid != plan.state.uuid));
-}
-
-std::string obstacle_of(const Plan& plan, const PlannedNode& node) {
-    const std::string& name = node.name();
-    if (!node.facts.obstacle.empty()) return name + ": " + node.facts.obstacle;
-    if (!is_valid_name(name))
-        return fmt::format("the host name {} does not fit: {}", name, name_rule);
-    if (std::ranges::count(plan.nodes, name, &PlannedNode::name) > 1)
-        return fmt::format("two machines are called {}: rename one, or switch the old one off",
-                           name);
-    if (has_foreign_files(plan, node))
-        return name +
-               " has the files of another cluster, or of a removed node: leave it out, or run "
-               "`inquest reset-node` there";
-    for (const PlannedNode& other : plan.nodes) {
-        if (node.entry == Entry::replaces && other.facts.heard.contains(name))
-            return fmt::format(
-                "the old {} still runs, since {} hears it: switch it off before you replace it",
-                name, other.name());
-        if (plan.has_new_nodes() && !node.is_new() && other.facts.bad_disks.contains(name))
-            return fmt::format(
-                "the state disk of {} fails, so a change of members could stop its VMs: see "
-                "`inquest health`",
-                name);
-    }
-    return "";
 }
 
 /// Returns another node with this address on the path; empty: there is none.
@@ -110,15 +92,19 @@ std::string address_fault(const Plan& plan, const PlannedNode& node) {
 
 }  // namespace
 
-bool Plan::has_new_nodes() const { return std::ranges::any_of(nodes, &PlannedNode::is_new); }
-
-bool Plan::is_first_setup() const {
-    const auto has_opened_watchdog = [](const AgreedMember& one) {
-        return one.self_fencing.has_value();
-    };
-    return state.armed == Armed::no && state.armed_index == 0 &&
-           std::ranges::none_of(state.members, has_opened_watchdog);
+bool Plan::has_new_nodes() const {
+    return !invited.empty() || std::ranges::any_of(nodes, &PlannedNode::is_new);
 }
+
+std::vector<const PlannedNode*> Plan::all_nodes() const {
+    std::vector<const PlannedNode*> all;
+    all.reserve(nodes.size() + invited.size());
+    for (const PlannedNode& node : nodes) all.push_back(&node);
+    for (const PlannedNode& node : invited) all.push_back(&node);
+    return all;
+}
+
+bool Plan::is_first_setup() const { return !was_ever_armed(state); }
 
 bool Plan::is_unfinished(const PlannedNode& node) const {
     return node.is_new() || is_first_setup() || member(node)->fence.levels.empty();
@@ -128,7 +114,8 @@ tl::expected<Plan, std::string> make_plan(const std::vector<Facts>& nodes) {
     const Facts& first = *std::ranges::max_element(
         nodes, {}, [](const Facts& one) { return one.state ? one.state->index + 1 : 0; });
     Plan plan{.cluster = is_valid_name(first.cluster) ? first.cluster : "prod",
-              .state = first.state.value_or(ClusterState{})};
+              .state = first.state.value_or(ClusterState{}),
+              .is_for_one_node = nodes.size() == 1};
     add_node(plan, first);
     for (const Facts& facts : nodes) {
         if (&facts != &first) add_node(plan, facts);
@@ -138,7 +125,7 @@ tl::expected<Plan, std::string> make_plan(const std::vector<Facts>& nodes) {
             return tl::unexpected(why);
     }
     for (const AgreedMember& member : plan.state.members) {
-        if (member.role != Role::witness &&
+        if (!plan.is_for_one_node && member.role != Role::witness &&
             std::ranges::count(nodes, member.name, &Facts::name) == 0)
             plan.absent.push_back(member.name);
     }
@@ -147,6 +134,32 @@ tl::expected<Plan, std::string> make_plan(const std::vector<Facts>& nodes) {
     if (plan.is_first_setup() && plan.state.notify_targets.empty() && first.can_notify_proxmox)
         plan.messages["notify_proxmox"] = "yes";
     return plan;
+}
+
+std::string obstacle_of(const Plan& plan, const PlannedNode& node) {
+    const std::string& name = node.name();
+    if (!node.facts.obstacle.empty()) return name + ": " + node.facts.obstacle;
+    if (!is_valid_name(name))
+        return fmt::format("the host name {} does not fit: {}", name, name_rule);
+    if (std::ranges::count(plan.nodes, name, &PlannedNode::name) > 1)
+        return fmt::format("two machines are called {}: rename one, or switch the old one off",
+                           name);
+    if (has_foreign_files(plan, node))
+        return name +
+               " has the files of another cluster, or of a removed node: leave it out, or run "
+               "`inquest reset-node` there";
+    for (const PlannedNode& other : plan.nodes) {
+        if (node.entry == Entry::replaces && other.facts.heard.contains(name))
+            return fmt::format(
+                "the old {} still runs, since {} hears it: switch it off before you replace it",
+                name, other.name());
+        if (plan.has_new_nodes() && !node.is_new() && other.facts.bad_disks.contains(name))
+            return fmt::format(
+                "the state disk of {} fails, so a change of members could stop its VMs: see "
+                "`inquest health`",
+                name);
+    }
+    return "";
 }
 
 Names drop_expired_invitations(Plan& plan, std::int64_t wall_seconds) {
@@ -165,8 +178,8 @@ Names drop_expired_invitations(Plan& plan, std::int64_t wall_seconds) {
 }
 
 std::string fault_of(const Plan& plan) {
-    for (const PlannedNode& node : plan.nodes) {
-        std::string fault = node.is_new() ? address_fault(plan, node) : "";
+    for (const PlannedNode* node : plan.all_nodes()) {
+        std::string fault = node->is_new() ? address_fault(plan, *node) : "";
         if (!fault.empty()) return fault;
     }
     return "";
@@ -208,7 +221,7 @@ std::string option_of(const FenceDevice& device, const std::string& name) {
 
 Names firewalls(const Plan& plan) {
     std::set<std::string> all;
-    for (const PlannedNode& node : plan.nodes) all.insert(node.facts.firewall);
+    for (const PlannedNode* node : plan.all_nodes()) all.insert(node->facts.firewall);
     all.erase("");
     all.erase(plain_nftables);
     return {all.begin(), all.end()};

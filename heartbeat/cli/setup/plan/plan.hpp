@@ -1,14 +1,12 @@
-// What `inquest setup` will do on all nodes, as it follows from their facts. Pure.
+// What `inquest setup` will do on one node or on all, as it follows from their facts. Pure.
 #pragma once
 
 #include "heartbeat/cli/setup/plan/facts.hpp"
+#include "heartbeat/cli/setup/steps/answers.hpp"
 
 #include <tl/expected.hpp>
 
 namespace inquest::cli::setup {
-
-/// Answers of the wizard, by their keys.
-using Keys = std::map<std::string, std::string>;
 
 /// The lines of the plan that a person can change, with their numbers.
 enum class Topic : std::uint8_t {
@@ -20,7 +18,9 @@ enum class Topic : std::uint8_t {
     guests,
     messages,
     firewall,
-    arming
+    arming,
+    timing,
+    witness
 };
 
 struct PlannedNode {
@@ -32,6 +32,8 @@ struct PlannedNode {
     Keys disks{};      ///< by path
     Keys bmc{};        ///< the answers `bmc.*`; empty: its fencing stays
     Watchdog watchdog{};
+    Role role = Role::voter;
+    bool needs_token = false;  ///< setup does not reach it, so a person takes its token there
 
     const std::string& name() const { return facts.name; }
     bool is_new() const { return entry != Entry::stays; }
@@ -50,18 +52,27 @@ struct Plan {
     ClusterState state{};  ///< before the plan; not founded for a new cluster
     /// The first one founds the cluster, or is a member that runs. It makes the cluster's changes.
     std::vector<PlannedNode> nodes{};
+    /// Further new members: a witness, and the nodes that will join by a token.
+    std::vector<PlannedNode> invited{};
+    bool is_for_one_node = false;       ///< the other members are set up by their own runs
+    std::string token{};                ///< with which that node joins
     Names absent{};                     ///< members that run VMs, and were not reached
     std::set<std::string> unreached{};  ///< those, and hosts that would have joined
     std::vector<PlannedPath> paths{};
     std::map<std::string, bool> choices{};  ///< the options that the person has decided
     Keys messages{};                        ///< the answers for a new target
+    Keys answers{};                         ///< further ones for each node, such as `panic_delay`
     bool opens_firewall = false;
-    Keys earlier{};  ///< the answers of an interrupted run, as proposals
+    bool shares_password = false;  ///< the first BMC's password is that of all later ones
+    Keys earlier{};                ///< the answers of an interrupted run, as proposals
 
     const AgreedMember* member(const PlannedNode& node) const {
         return state.member(std::string_view(node.name()));
     }
     bool has_new_nodes() const;
+    bool is_for_witness() const { return nodes.front().role == Role::witness; }
+    /// `nodes`, then `invited`.
+    std::vector<const PlannedNode*> all_nodes() const;
     /// False once the cluster has been armed. From then on, what is off was left off on purpose.
     bool is_first_setup() const;
     /// False for a member whose setup is complete. It changes only where the person says so.
@@ -70,6 +81,9 @@ struct Plan {
 
 /// The error says why there is no plan, and what to do. Pre: `nodes` is not empty.
 tl::expected<Plan, std::string> make_plan(const std::vector<Facts>& nodes);
+
+/// Why the node cannot be part of the plan, and what to do; empty: it can.
+std::string obstacle_of(const Plan& plan, const PlannedNode& node);
 
 /// Takes out the nodes that were not surveyed and whose invitation has expired, and returns them.
 Names drop_expired_invitations(Plan& plan, std::int64_t wall_seconds);
@@ -81,7 +95,7 @@ std::string fault_of(const Plan& plan);
 const FenceDevice* power_device(const Plan& plan, const PlannedNode& node);
 bool will_have_power_device(const Plan& plan, const PlannedNode& node);
 
-/// The witnesses that run this node's BMC. They are no nodes of the plan, but need its password.
+/// The witnesses that run this node's BMC. They need its password.
 Names fencing_witnesses(const Plan& plan, const PlannedNode& node);
 
 /// Empty if the device lacks it.

@@ -12,6 +12,11 @@ namespace {
 
 const char* yes_or_no(bool is_yes) { return is_yes ? "yes" : "no"; }
 
+Keys firewall_answers(const Plan& plan) {
+    if (plan.opens_firewall) return {{"firewall", "yes"}};
+    return {{"firewall", "no"}, {"plan.keeps_firewall", "yes"}};
+}
+
 Keys founding_answers(const Plan& plan, const PlannedNode& node) {
     Names paths;
     for (const PlannedPath& path : plan.paths) {
@@ -43,12 +48,21 @@ Keys answers_of(const Plan& plan, const PlannedNode& node) {
             answers[option.key] = option.key == "timing" ? "slow" : yes_or_no(option.is_on);
     }
     for (const auto& [path, device] : node.disks) answers["disk." + path] = device;
+    answers.insert(plan.answers.begin(), plan.answers.end());
     add_watchdog_answers(plan, node, answers);
-    answers["firewall"] = yes_or_no(plan.opens_firewall);
-    if (!plan.opens_firewall) answers["plan.keeps_firewall"] = "yes";
+    answers.merge(firewall_answers(plan));
     // An administrator may disarm the cluster while the plan is on the screen.
     answers["arm"] = yes_or_no(plan.state.armed == Armed::no && ends_armed(plan));
-    if (plan.choices.contains("arm")) answers["plan.despite_gaps"] = "yes";
+    if (plan.choices.contains("arm"))
+        answers["plan.despite_gaps"] = "yes";
+    else if (plan.is_for_one_node)
+        answers["plan.only_without_gaps"] = "yes";
+    return answers;
+}
+
+Keys witness_answers(const Plan& plan) {
+    Keys answers = firewall_answers(plan);
+    answers["announce_panics"] = yes_or_no(is_on(plan, "announce_panics"));
     return answers;
 }
 
@@ -61,6 +75,7 @@ std::string answers_text(const Keys& answers) {
 
 Names invitation_of(const Plan& plan, const PlannedNode& node) {
     Names words{"invite", node.name()};
+    if (node.role == Role::witness) words.insert(words.end(), {"--role", "witness"});
     for (const PlannedPath& path : plan.paths) {
         if (path.is_used && node.addresses.contains(path.name))
             words.insert(words.end(),

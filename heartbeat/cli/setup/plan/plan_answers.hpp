@@ -8,6 +8,9 @@ namespace inquest::cli::setup {
 /// They hold no secret, and none for a setting that stays as it is.
 Keys answers_of(const Plan& plan, const PlannedNode& node);
 
+/// For a witness that setup reaches by ssh.
+Keys witness_answers(const Plan& plan);
+
 /// The text for `inquest setup --answers`.
 std::string answers_text(const Keys& answers);
 

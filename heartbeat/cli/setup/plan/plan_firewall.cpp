@@ -37,8 +37,8 @@ std::string surveyed_subnet(const Plan& plan, const std::string& address) {
 
 Names nftables_nodes(const Plan& plan) {
     Names names;
-    for (const PlannedNode& node : plan.nodes) {
-        if (node.facts.firewall == plain_nftables) names.push_back(node.name());
+    for (const PlannedNode* node : plan.all_nodes()) {
+        if (node->facts.firewall == plain_nftables) names.push_back(node->name());
     }
     return names;
 }

@@ -2,6 +2,7 @@
 
 #include "heartbeat/cli/setup/plan/plan_paths.hpp"
 #include "heartbeat/cli/setup/steps/lease_choice.hpp"
+#include "heartbeat/cli/setup/steps/steps.hpp"
 #include "heartbeat/config/defaults.hpp"
 #include "heartbeat/core/cluster/service_options.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
@@ -20,8 +21,9 @@ class OptionList {
  public:
     explicit OptionList(const Plan& plan) : plan_(plan) {
         add_fencing();
+        if (plan.is_for_witness()) return;
         add_watchdogs();
-        if (has_level(3)) add_recovery();
+        add_recovery();
         add_timing();
         add_guests();
     }
@@ -29,10 +31,6 @@ class OptionList {
     std::vector<Option> all;
 
  private:
-    bool has_level(Level level) const {
-        return !plan_.state.founded() || plan_.state.level >= level;
-    }
-
     bool any_node(bool Facts::*fact) const {
         return std::ranges::any_of(plan_.nodes,
                                    [&](const PlannedNode& node) { return node.facts.*fact; });
@@ -56,6 +54,23 @@ class OptionList {
 
     void add_setting(const Option& option) { add(option, option.was_on || is_default(option)); }
 
+    /// The node that has made the token has already chosen the cluster's policy.
+    void add_policy(const Option& option) {
+        const bool is_chosen = !plan_.token.empty() && plan_.state.recovery;
+        add(option, option.was_on || (!is_chosen && is_default(option)));
+    }
+
+    /// The plan of one node cannot see the features of the others.
+    bool is_default_feature(const Option& option) const {
+        if (!plan_.is_for_one_node) return is_default(option);
+        if (!plan_.is_unfinished(plan_.nodes.front())) return false;
+        if (option.key == "mend_bonds" && plan_.state.members.size() > 1 && plan_.state.recovery)
+            return plan_.state.recovery->mend_bonds;
+        if (option.key == "ceph" && !plan_.is_first_setup())
+            return plan_.state.device(ceph_device) != nullptr;
+        return config::is_proposed(option.key);
+    }
+
     /// What one node has set up is proposed for the new ones too.
     void add_feature(Option option, bool suits_hosts = true) {
         std::set<bool> found;
@@ -72,7 +87,7 @@ class OptionList {
             if (differs && !plan_.is_unfinished(node) && !plan_.choices.contains(option.key))
                 option.left_out.push_back(node.name());
         }
-        add(option, found.contains(true) || (suits_hosts && is_default(option)));
+        add(option, found.contains(true) || (suits_hosts && is_default_feature(option)));
     }
 
     void add_fencing() {
@@ -85,7 +100,7 @@ class OptionList {
                  "All guests on Ceph pause when a node is lost. Shorter timers end that sooner, "
                  "but an overloaded Ceph may repeat its elections. See "
                  "docs/reference/storage.md."});
-        if (has_level(3)) add_panics();
+        add_panics();
     }
 
     /// A node that cannot announce its own panic still listens for those of the others.
@@ -93,6 +108,10 @@ class OptionList {
         Option option{"announce_panics", Topic::fencing, "fence at once after a kernel panic",
                       "netconsole broadcasts the kernel's crash messages unencrypted. The host "
                       "is then switched off before kdump can finish."};
+        if (plan_.is_for_witness()) {
+            option.label = "listen for the kernel panics of the other nodes";
+            return add_feature(std::move(option));
+        }
         Names able;
         std::map<std::string, Names> unable;
         for (const PlannedNode& node : plan_.nodes) {
@@ -134,46 +153,52 @@ class OptionList {
 
     void add_recovery() {
         const RecoveryPolicy policy = recovery_policy(plan_.state);
-        add_setting({"recover_storage", Topic::recovery, "restart VMs that lose their storage",
-                     "A VM restarts on a node that still has its storage. A host whose storage "
-                     "hangs is fenced.",
-                     policy.on_storage_loss == OnStorageLoss::recover});
-        if (has_level(4))
-            add_setting({"recover_network", Topic::recovery, "recover from a lost uplink",
-                         "A VM whose bridge loses its uplink moves, by a restart if need be.",
-                         policy.on_network_loss == OnNetworkLoss::recover});
+        add_policy({"recover_storage", Topic::recovery, "restart VMs that lose their storage",
+                    "A VM restarts on a node that still has its storage. A host whose storage "
+                    "hangs is fenced.",
+                    policy.on_storage_loss == OnStorageLoss::recover});
+
+        add_policy({"recover_network", Topic::recovery, "recover from a lost uplink",
+                    "A VM whose bridge loses its uplink moves, by a restart if need be.",
+                    policy.on_network_loss == OnNetworkLoss::recover});
         if (std::ranges::any_of(plan_.nodes, [&](const PlannedNode& node) {
                 return will_have_power_device(plan_, node);
             }))
-            add_setting(
+            add_policy(
                 {"power_on", Topic::recovery, "power fenced hosts on",
                  "A host that was fenced for silence is powered on again, once a day at most.",
                  policy.power_on});
-        if (!has_level(4)) return;
+
         if (plan_.state.founded() || uses(PathKind::l2))
             add_feature({"mend_bonds", Topic::recovery, "mend bonds",
                          "A bond changes to its spare leg if the active one drops frames. The "
                          "switch ports must allow one more MAC address; see docs/hardware.md."});
         if (uses(PathKind::rdma) && policy.migration_path.empty() &&
             !any_node(&Facts::has_migration_network))
-            add_setting({"migrate_over_rdma", Topic::guests, "migrate over InfiniBand",
-                         "Live migrations take the RDMA path while it works."});
+            add_policy({"migrate_over_rdma", Topic::guests, "migrate over RDMA",
+                        "Live migrations take the InfiniBand or RoCE path while it works."});
     }
 
     void add_timing() {
         const ClusterState& state = plan_.state;
         if (state.founded() && !may_choose_lease(state)) return;
         if (state.members.size() < 2 && state.timing != slow_timing && any_node(&Facts::is_virtual))
-            add_setting({"timing", Topic::recovery, "use slow timing for virtual nodes",
+            add_setting({"timing", Topic::timing, "use slow timing for virtual nodes",
                          "Virtual machines pause more often than servers. Slow timing waits 30 s "
                          "instead of 10 s before it fences a silent node."});
-        if (has_one_switch(plan_) && is_on_in(all, "ceph"))
+        // The last node's setup knows all paths and fence devices, so it chooses the lease.
+        if (awaits_other_runs(plan_) || member_count(plan_) < 2) return;
+        const bool has_other_device =
+            state.founded() && lease_for(state, state.timing.lease).lease == switch_reboot_lease;
+        if (has_one_switch(plan_) && (is_on_in(all, "ceph") || has_other_device))
             add_setting(
-                {"long_lease", Topic::recovery, "outlast a switch reboot (4m lease)",
+                {"long_lease", Topic::timing, "outlast a switch reboot (4m lease)",
                  "All guarded VMs stop if the only switch is away for longer than the lease. But "
-                 "after a power cut, a VM that is not on Ceph waits that long."});
+                 "after a power cut, a VM that neither Ceph nor a power strip frees waits that "
+                 "long. And a guest that is only cut from Ceph may answer on the network that "
+                 "long."});
         if (suits_short_lease())
-            add_setting({"short_lease", Topic::watchdogs, "shorten the lease", short_lease_terms});
+            add_setting({"short_lease", Topic::timing, "shorten the lease", short_lease_terms});
     }
 
     /// With watchdog-mux a reset takes minutes. A short lease would save only seconds of that, and
@@ -192,7 +217,7 @@ class OptionList {
     void add_guests() {
         add_feature(
             {"live_migration", Topic::guests, "migrate live by TLS",
-             "Without it, a move restarts the VM. With it, whoever has the cluster key can "
+             "Without it, a move restarts the VM. With it, any holder of the cluster key can "
              "control libvirt through TCP port 16514. Setting it up restarts libvirtd once."});
         const auto migration = std::ranges::find(all, "live_migration", &Option::key);
         if (migration != all.end() && migration->is_on && !migration->was_on)
@@ -201,7 +226,7 @@ class OptionList {
                      "Everybody who may edit a guest's tags can then guard it."});
         add_feature(
             {"proxmox_page", Topic::guests, "serve the page to Proxmox's users",
-             "Each node serves the read-only status page by HTTPS to whoever is logged in "
+             "Each node serves the read-only status page by HTTPS to everybody who is logged in "
              "to Proxmox VE with Sys.Audit and VM.Audit. The datacenter's Notes link to it."});
     }
 
@@ -231,17 +256,25 @@ Timing timing_of(const Plan& plan) {
     return timing;
 }
 
+bool awaits_other_runs(const Plan& plan) {
+    return std::ranges::any_of(plan.invited,
+                               [](const PlannedNode& one) { return one.role != Role::witness; });
+}
+
 std::string arming_gap(const Plan& plan) {
     if (!plan.absent.empty()) return plan.absent.front() + " was not reached";
-    std::size_t members = plan.state.members.size();
+    if (plan.is_for_witness()) return "a node that runs VMs arms it";
+    for (const PlannedNode& node : plan.invited) {
+        if (node.needs_token) return node.name() + " has to join first";
+    }
     for (const PlannedNode& node : plan.nodes) {
-        if (plan.member(node) == nullptr) ++members;
         if (node.watchdog.name == "none") return node.name() + " has no watchdog";
         const bool has_ceph = node.facts.features.contains("ceph") && is_on(plan, "ceph");
         if (!will_have_power_device(plan, node) && !has_ceph)
             return node.name() + " has no fence device";
     }
-    if (members < 3) return "two nodes need a witness, which `inquest setup --this-node` invites";
+    if (member_count(plan) == 1) return "one node has no other to fail over to";
+    if (member_count(plan) == 2) return "two nodes need a witness (line 11)";
     if (has_one_switch(plan) && timing_of(plan).lease < switch_reboot_lease)
         return switch_reboot_harm;
     return "";

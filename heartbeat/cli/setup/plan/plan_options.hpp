@@ -6,13 +6,13 @@
 namespace inquest::cli::setup {
 
 struct Option {
-    std::string key;  ///< of the wizard's answer
+    std::string key;  ///< of its answer
     Topic topic = Topic::nodes;
     std::string label{};
-    std::string explanation{};  ///< for whoever changes its line
+    std::string explanation{};  ///< shown when its line is changed
     bool was_on = false;
     bool is_on = false;
-    bool is_fixed = false;  ///< it is on, and the wizard cannot take it back
+    bool is_fixed = false;  ///< it is on, and setup cannot take it back
     Names left_out{};       ///< members that lack it, and stay so
 };
 
@@ -28,6 +28,9 @@ std::string trust_key(const Watchdog& watchdog);
 bool watchdog_counts(const Plan& plan, const PlannedNode& node);
 
 Timing timing_of(const Plan& plan);
+
+/// True if the plan invites a node that will run VMs, and whose own setup comes later.
+bool awaits_other_runs(const Plan& plan);
 
 /// What speaks against arming; empty: nothing.
 std::string arming_gap(const Plan& plan);

@@ -1,6 +1,5 @@
 #include "heartbeat/cli/setup/plan/plan_paths.hpp"
 
-#include "heartbeat/cli/setup/steps/path_proposals.hpp"
 #include "heartbeat/config/here.hpp"
 
 #include <algorithm>
@@ -38,19 +37,28 @@ void place_on_path(PlannedNode& node, const PlannedPath& path, const std::string
 
 void place_new_nodes(Plan& plan, const PlannedPath& path) {
     const Keys known = addresses_on(plan, path.name);
-    for (PlannedNode& node : plan.nodes) {
-        if (node.is_new() && !known.empty() && !node.addresses.contains(path.name))
-            place_on_path(node, path, known.begin()->second);
+    for (auto* group : {&plan.nodes, &plan.invited}) {
+        for (PlannedNode& node : *group) {
+            if (node.is_new() && !known.empty() && !node.addresses.contains(path.name))
+                place_on_path(node, path, known.begin()->second);
+        }
     }
 }
 
+PathKind kind_of_address(const std::string& address) {
+    if (address.starts_with("slot-")) return PathKind::disk;
+    if (address.starts_with("dev:")) return PathKind::l2;
+    return address.starts_with("rdma:") ? PathKind::rdma : PathKind::udp;
+}
+
 void propose_path(Plan& plan, const Network& network) {
-    const PathKind ip_kind = network.is_rdma ? PathKind::rdma : PathKind::udp;
-    PlannedPath path{network.name, network.address.starts_with("dev:") ? PathKind::l2 : ip_kind,
+    PlannedPath path{network.name,
+                     network.is_rdma ? PathKind::rdma : kind_of_address(network.address),
                      network.fate};
     plan.nodes.front().addresses[path.name] = network.address;
     place_new_nodes(plan, path);
-    path.is_used = network.is_recommended && addresses_on(plan, path.name).size() > 1;
+    path.is_used = network.is_recommended &&
+                   (plan.is_for_one_node || addresses_on(plan, path.name).size() > 1);
     plan.paths.push_back(path);
 }
 
@@ -68,6 +76,7 @@ void connect_member(const PlannedNode& node, ClusterState& state) {
     state.newest_id = state.next_id();
     AgreedMember member{.id = state.newest_id,
                         .name = node.name(),
+                        .role = node.role,
                         .votes = Vote::yes,
                         .join_state = AgreedMember::JoinState::joined};
     for (std::size_t path = 0; path < state.paths.size(); ++path) {
@@ -90,6 +99,31 @@ void plan_paths(Plan& plan) {
     for (const Network& network : plan.nodes.front().facts.networks) propose_path(plan, network);
 }
 
+void add_path(Plan& plan, const PathProposal& own) {
+    const std::string address = own.plain_address();
+    Names replaced{own.name};
+    for (const PlannedPath& path : plan.paths) {
+        if (!path.is_used && addresses_on(plan, path.name)[plan.nodes.front().name()] == address)
+            replaced.push_back(path.name);
+    }
+    for (const std::string& name : replaced) {
+        std::erase_if(plan.paths, [&](const PlannedPath& path) { return path.name == name; });
+        for (PlannedNode& node : plan.nodes) node.addresses.erase(name);
+        for (PlannedNode& node : plan.invited) node.addresses.erase(name);
+    }
+    plan.paths.push_back({own.name, kind_of_address(own.address), own.fate});
+    plan.nodes.front().addresses[own.name] = address;
+    place_new_nodes(plan, plan.paths.back());
+}
+
+void place_on_paths(const Plan& plan, PlannedNode& node) {
+    for (const PlannedPath& path : plan.paths) {
+        const Keys known = addresses_on(plan, path.name);
+        if (path.is_used && is_ip(path.kind) && !known.empty())
+            place_on_path(node, path, known.begin()->second);
+    }
+}
+
 Keys addresses_on(const Plan& plan, const std::string& path) {
     Keys all;
     for (const AgreedMember& member : plan.state.members) {
@@ -97,9 +131,9 @@ Keys addresses_on(const Plan& plan, const std::string& path) {
             if (plan.state.paths.at(one.path.value).name == path) all[member.name] = one.address;
         }
     }
-    for (const PlannedNode& node : plan.nodes) {
-        if (node.is_new()) all.erase(node.name());
-        if (node.addresses.contains(path)) all[node.name()] = node.addresses.at(path);
+    for (const PlannedNode* node : plan.all_nodes()) {
+        if (node->is_new()) all.erase(node->name());
+        if (node->addresses.contains(path)) all[node->name()] = node->addresses.at(path);
     }
     return all;
 }
@@ -145,11 +179,13 @@ ClusterState wired_state(const Plan& plan) {
         if (path.is_used && !plan.state.founded())
             state.paths.push_back({path.name, path.kind, path.fate});
     }
-    for (const PlannedNode& node : plan.nodes) {
-        if (node.is_new()) connect_member(node, state);
+    for (const PlannedNode* node : plan.all_nodes()) {
+        if (node->is_new()) connect_member(*node, state);
     }
     return state;
 }
+
+std::size_t member_count(const Plan& plan) { return wired_state(plan).members.size(); }
 
 std::string panic_obstacle(const Plan& plan, const PlannedNode& node) {
     std::string first;

@@ -10,6 +10,7 @@
 #include "heartbeat/cli/text/reply.hpp"
 #include "heartbeat/cli/text/screen.hpp"
 #include "heartbeat/config/host_config.hpp"
+#include "heartbeat/core/settings/duration_text.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
 
 #include <fmt/format.h>
@@ -23,7 +24,7 @@ namespace {
 /// Each row is a list of phrases, and wraps between them.
 using Rows = std::vector<Names>;
 
-constexpr std::size_t plan_columns = 79, title_columns = 12;
+constexpr std::size_t plan_columns = 79, title_columns = 13;
 
 std::string titled(std::string title, const Rows& rows) {
     std::string shown;
@@ -53,8 +54,11 @@ std::string topic_text(const Plan& plan, Topic topic, const char* title, Rows ro
     }
     on.insert(on.end(), off.begin(), off.end());
     if (rows.empty() && on.empty()) on = {"nothing to set up"};
-    rows.push_back(on);
-    return titled(fmt::format("{} {}", static_cast<int>(topic), title), rows);
+    if (topic == Topic::timing)
+        rows.back().insert(rows.back().end(), on.begin(), on.end());
+    else
+        rows.push_back(on);
+    return titled(fmt::format("{:2} {}", static_cast<int>(topic), title), rows);
 }
 
 /// "n1, n2: this", "n3: that"
@@ -74,9 +78,15 @@ Names by_node(const Plan& plan, Describe describe) {
 Names node_phrases(const Plan& plan) {
     Names phrases = by_node(plan, [](const PlannedNode& node) {
         if (node.entry == PlannedNode::Entry::replaces) return "REPLACES the member of that name";
-        if (node.is_new()) return "new";
+        if (node.is_new()) return node.role == Role::witness ? "new witness" : "new";
         return node.facts.state ? "in the cluster" : "in the cluster, inquestd is started";
     });
+    Names invited;
+    for (const PlannedNode& node : plan.invited) {
+        if (node.role != Role::witness) invited.push_back(node.name());
+    }
+    if (!invited.empty())
+        phrases.push_back(join(invited, ", ") + ": invited, to join with a token");
     if (!plan.unreached.empty())
         phrases.push_back(
             fmt::format("{}: NOT reached, left as is", fmt::join(plan.unreached, ", ")));
@@ -102,14 +112,17 @@ std::string short_addresses(const Keys& addresses) {
 Names path_phrases(const Plan& plan, const PlannedPath& path) {
     const Keys addresses = addresses_on(plan, path.name);
     Names phrases{
-        fmt::format("{:5} through {:6} {}", path.name, path.fate, short_addresses(addresses))};
+        fmt::format("{:5} through {:6} {}", path.name, path.fate,
+                    (path.kind == PathKind::rdma ? "rdma:" : "") + short_addresses(addresses))};
     for (const Network& network : plan.nodes.front().facts.networks) {
         const auto own = addresses.find(plan.nodes.front().name());
         if (is_ip(path.kind) && own != addresses.end() && own->second == network.address)
             phrases.front() += " (" + network.device + ")";
     }
-    for (const PlannedNode& node : plan.nodes) {
-        if (!addresses.contains(node.name())) phrases.push_back("NOT on " + node.name());
+    for (const PlannedNode* node : plan.all_nodes()) {
+        if (!addresses.contains(node->name()) &&
+            (node->role != Role::witness || path.kind == PathKind::udp))
+            phrases.push_back("NOT on " + node->name());
     }
     return phrases;
 }
@@ -122,6 +135,10 @@ Rows path_rows(const Plan& plan) {
         else if (path.kind == PathKind::rdma)
             rows.push_back({path.name + " (InfiniBand) is NOT used"});
     }
+    if (std::ranges::count(plan.paths, true, &PlannedPath::is_used) == 1)
+        rows.push_back({"ONE path only: a node that loses it is fenced, although it works",
+                        "if all lose it for " + text(timing_of(plan).lease) +
+                            ", all guarded VMs lose their power"});
     return rows.empty() ? Rows{Names{"none found"}} : rows;
 }
 
@@ -166,8 +183,39 @@ Names arming_phrases(const Plan& plan) {
     const std::string gap = arming_gap(plan);
     if (!ends_armed(plan))
         return {"NO, the cluster only observes" + (gap.empty() ? "" : ": " + gap)};
+    if (gap.empty() && plan.is_for_one_node && !plan.choices.contains("arm"))
+        return {"yes, if all nodes have joined and nothing is missing"};
     return {gap.empty() ? "yes: a lost node is fenced, and its guarded VMs restart elsewhere"
                         : "yes, although " + gap};
+}
+
+Names timing_phrases(const Plan& plan) {
+    const Timing timing = timing_of(plan);
+    Names phrases{"fence after " + text(timing.condemn_after) + " of silence",
+                  "lease " + text(timing.lease)};
+    if (awaits_other_runs(plan) && plan.is_first_setup())
+        phrases.emplace_back("the last node's plan may offer another lease");
+    return phrases;
+}
+
+/// Empty where the cluster has enough nodes without a witness.
+std::string witness_text(const Plan& plan) {
+    Names phrases;
+    for (const AgreedMember& member : wired_state(plan).members) {
+        if (member.role != Role::witness) continue;
+        const auto invited = std::ranges::find(plan.invited, member.name, &PlannedNode::name);
+        if (invited != plan.invited.end())
+            phrases.push_back(member.name + (invited->needs_token
+                                                 ? ": invited, to join with a token"
+                                                 : ": new, set up by ssh"));
+        else
+            phrases.push_back(member.name + (member.join_state == AgreedMember::JoinState::joined
+                                                 ? ": in the cluster"
+                                                 : ": has NOT joined"));
+    }
+    if (phrases.empty() && member_count(plan) == 2)
+        phrases = {"NONE: if one of the two nodes fails, the other has no majority"};
+    return phrases.empty() ? "" : topic_text(plan, Topic::witness, "Witness", {phrases});
 }
 
 /// To a tenth, as inquestd reports it. Nothing: the VMs of some node stay down.
@@ -196,19 +244,29 @@ Names forecast_phrases(const Plan& plan) {
 }  // namespace
 
 std::string plan_text(const Plan& plan) {
+    const auto line_of = [&](Topic topic, const char* title, const Rows& rows = {}) {
+        return topic_text(plan, topic, title, rows);
+    };
     const auto bmc = [&](const PlannedNode& node) { return bmc_phrase(plan, node); };
-    return fmt::format("== Plan for the {}cluster {}\n", plan.state.founded() ? "" : "new ",
-                       plan.cluster) +
-           topic_text(plan, Topic::nodes, "Nodes", {node_phrases(plan)}) +
-           topic_text(plan, Topic::paths, "Paths", path_rows(plan)) +
-           topic_text(plan, Topic::fencing, "Fencing", {by_node(plan, bmc)}) +
-           topic_text(plan, Topic::watchdogs, "Watchdogs", {by_node(plan, watchdog_phrase)}) +
-           topic_text(plan, Topic::recovery, "Recovery", {}) +
-           topic_text(plan, Topic::guests, "VMs", {}) +
-           topic_text(plan, Topic::messages, "Messages", {message_phrases(plan)}) +
-           topic_text(plan, Topic::firewall, "Firewall", {firewall_phrases(plan)}) +
-           topic_text(plan, Topic::arming, "Arming", {arming_phrases(plan)}) +
-           titled("  Forecast", {forecast_phrases(plan)});
+    std::string shown = fmt::format("== Plan for {}the {}cluster {}\n",
+                                    plan.is_for_one_node ? plan.nodes.front().name() + " in " : "",
+                                    plan.state.founded() ? "" : "new ", plan.cluster);
+    shown += line_of(Topic::nodes, "Nodes", {node_phrases(plan)});
+    shown += line_of(Topic::paths, "Paths", path_rows(plan));
+    if (plan.is_for_witness())
+        return shown + line_of(Topic::fencing, "Fencing") +
+               line_of(Topic::firewall, "Firewall", {firewall_phrases(plan)});
+    shown += line_of(Topic::fencing, "Fencing", {by_node(plan, bmc)});
+    shown += line_of(Topic::watchdogs, "Watchdogs", {by_node(plan, watchdog_phrase)});
+    shown += line_of(Topic::recovery, "Recovery");
+    shown += line_of(Topic::guests, "VMs");
+    shown += line_of(Topic::messages, "Messages", {message_phrases(plan)});
+    shown += line_of(Topic::firewall, "Firewall", {firewall_phrases(plan)});
+    shown += line_of(Topic::arming, "Arming", {arming_phrases(plan)});
+    shown += line_of(Topic::timing, "Timing", {timing_phrases(plan)});
+    shown += witness_text(plan);
+    // One node knows too little about the others for a forecast.
+    return plan.is_for_one_node ? shown : shown + titled("   Forecast", {forecast_phrases(plan)});
 }
 
 }  // namespace inquest::cli::setup

@@ -160,7 +160,7 @@ void flatten(const config::Value& table, Text lead, Answers& answers) {
 
 }  // namespace
 
-std::optional<Error> config_error_of(Text key, Text answer) {
+Objection answer_fault(Text key, Text answer, const Check& check) {
     if (key != "token") {
         if (answer.size() > answer_bytes_max) return Error{"give at most 1024 bytes"};
         if (std::any_of(answer.begin(), answer.end(),
@@ -169,8 +169,10 @@ std::optional<Error> config_error_of(Text key, Text answer) {
     }
     std::vector<std::string_view> known;
     for (const Key& one : keys) {
-        if (::fnmatch(one.pattern, key.c_str(), 0) == 0)
-            return one.form.fits(answer) ? std::nullopt : std::optional(Error{one.form.expected});
+        if (::fnmatch(one.pattern, key.c_str(), 0) == 0) {
+            if (!one.form.fits(answer)) return Error{one.form.expected};
+            return check ? check(answer) : std::nullopt;
+        }
         known.emplace_back(one.pattern);
     }
     return Error{"unknown key; " + config::suggestion(key, known)};
@@ -196,7 +198,7 @@ tl::expected<Answers, config::Complaint> parse_answers(Text file, std::string_vi
     Answers answers;
     flatten(*document, "", answers);
     for (const auto& [key, answer] : answers) {
-        if (const auto objection = config_error_of(key, answer.text))
+        if (const auto objection = answer_fault(key, answer.text))
             return tl::unexpected(config::Complaint{.file = file,
                                                     .line = answer.line,
                                                     .key = key,

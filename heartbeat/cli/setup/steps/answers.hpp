@@ -1,4 +1,4 @@
-// The keys of the wizard's questions, their checks, and the file that answers them. Pure.
+// The keys of setup's answers, their checks, and the text of an answer file. Pure.
 #pragma once
 
 #include "heartbeat/base/error.hpp"
@@ -6,7 +6,9 @@
 
 #include <tl/expected.hpp>
 
+#include <functional>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -19,9 +21,19 @@ struct Answer {
     bool is_quoted = true;
 };
 using Answers = std::map<std::string, Answer>;
+/// The same without their lines.
+using Keys = std::map<std::string, std::string>;
 
-/// Says what is expected instead, and never repeats the answer. Nothing if it fits.
-std::optional<Error> config_error_of(const std::string& key, const std::string& answer);
+/// What is expected instead of an answer; nothing if it fits. It never repeats a secret.
+using Objection = std::optional<Error>;
+using Check = std::function<Objection(const std::string&)>;
+
+/// Checks the form that the key demands, and then `check`.
+Objection answer_fault(const std::string& key, const std::string& answer, const Check& check = {});
+
+inline bool means_yes(const std::string& answer) {
+    return answer.starts_with('y') || answer.starts_with('Y');
+}
 
 bool is_secret(const std::string& key);
 

@@ -25,8 +25,7 @@ Or<wire::AgentReport> rehearse_bmc(const Session& session, const FenceDevice& de
 /// A plan lengthens the default timeout of a slow BMC to twice the time of its power-off.
 wire::AgentReport test_bmc(const Session& session, FenceDevice& device, const AgreedMember& node) {
     wire::AgentReport answer = must(rehearse_bmc(session, device, node));
-    const bool is_plan = !session.command.life.part.empty();
-    if (!is_plan || device.timeout != fence_timeout_default ||
+    if (!session.is_part() || device.timeout != fence_timeout_default ||
         answer.answer != wire::AgentOutcome::ready || answer.steps.empty())
         return answer;
     const auto needed = std::chrono::ceil<std::chrono::minutes>(
@@ -86,9 +85,9 @@ Reported find_cipher_suite(const Session& session, FenceDevice& device, const Ag
 
 Reported test_redfish_login(const Session& session, FenceDevice& device, const AgreedMember& node,
                             DeviceOrigin origin) {
-    const Question skip{"bmc.ssl_insecure", "Skip the check of the certificate?", "no"};
+    const bool skips_check = session.says_yes("bmc.ssl_insecure");
     // A BMC on a shared port may never show its certificate to its own host.
-    if (origin == DeviceOrigin::typed && session.has_answer(skip.key) && session.confirms(skip))
+    if (origin == DeviceOrigin::typed && skips_check)
         device = with_option(device, {"ssl_insecure", "1"});
     const bool is_decided = std::ranges::any_of(device.options, [](const FenceOption& option) {
         return option.name == "ssl_insecure" || option.name == "ssl_secure";
@@ -99,8 +98,8 @@ Reported test_redfish_login(const Session& session, FenceDevice& device, const A
     tell(
         "This host does not trust the BMC's certificate; most BMCs sign their own. Without the "
         "check, another machine on that network could pose as the BMC and learn its password.");
-    if (is_decided || !session.confirms(skip)) {
-        if (session.is_scripted() && origin == DeviceOrigin::typed)
+    if (is_decided || !skips_check) {
+        if (origin == DeviceOrigin::typed)
             stop("the BMC's certificate is not trusted",
                  "install its CA on each node, or set bmc.ssl_insecure");
         tell("FAILED: the certificate is not trusted. Install its CA on each node.");

@@ -20,12 +20,12 @@ inline const char* usual_port(const FenceDevice& device) {
 enum class Reported : std::uint8_t { on, off, nothing, untrusted };
 enum class DeviceOrigin : std::uint8_t { typed, stored };
 
-/// Tests the device and prints the result. Adds a missing cipher suite if one works. For Redfish it
-/// asks before it turns the check of the certificate off.
+/// Tests the device and prints the result. Adds a missing cipher suite if one works. Only the
+/// answer `bmc.ssl_insecure` turns the check of a Redfish certificate off.
 Reported test_login(const Session& session, FenceDevice& device, const AgreedMember& node,
                     DeviceOrigin origin);
 
-/// Tests the device as it is, and prints the result. It asks nothing, and never ends the wizard.
+/// Tests the device as it is, and prints the result. It never stops the setup.
 Reported test_unchanged(const Session& session, const FenceDevice& device,
                         const AgreedMember& node);
 

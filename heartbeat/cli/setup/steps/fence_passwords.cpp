@@ -6,21 +6,9 @@
 #include "heartbeat/core/cluster/fence_planning.hpp"
 
 #include <algorithm>
-#include <set>
 #include <system_error>
 
 namespace inquest::cli::setup {
-namespace {
-
-void ask_if_missing(const Session& session, const config::HostConfig& host,
-                    const FenceDevice& device) {
-    const bool is_needed = is_bmc(device) && has_agent(device.agent) && !device.secrets.empty() &&
-                           (may_run_device(device, host.self) || is_left_out(device, host));
-    if (is_needed && !std::filesystem::exists(secrets_file(session, device)))
-        ask_password(session, device, password_key(device), "later");
-}
-
-}  // namespace
 
 /// fence_ceph comes with Inquest, and needs ceph-common.
 bool has_agent(const std::string& agent) {
@@ -36,12 +24,10 @@ std::string password_key(const FenceDevice& device) {
     return device.secrets == common_secrets ? "bmc.password" : "password." + device.secrets;
 }
 
-bool ask_password(const Session& session, const FenceDevice& device, const std::string& key,
-                  const char* proposal) {
-    const std::string password = session.ask(
-        {key, "Password of " + (device.secrets == common_secrets ? "the BMCs" : device.name),
-         proposal});
-    if (password == proposal) return false;
+bool store_password(const Session& session, const FenceDevice& device, const std::string& key,
+                    const char* fallback) {
+    const std::string password = session.answer(key, fallback);
+    if (password == fallback) return false;
     write_secrets(session, device, "password=" + password + "\n");
     return true;
 }
@@ -66,43 +52,41 @@ void write_secrets(const Session& session, const FenceDevice& device, const std:
     write(file, text, files::Readers::owner);
 }
 
-std::optional<bool> has_common_password(const ClusterState& state) {
-    std::set<bool> kinds;
-    for (const FenceDevice& device : state.devices) {
-        if (is_bmc(device) && (device.secrets == common_secrets || device.secrets == device.name))
-            kinds.insert(device.secrets == common_secrets);
-    }
-    if (kinds.size() != 1) return std::nullopt;
-    return *kinds.begin();
-}
-
-std::vector<FenceDevice> ask_fence_passwords(const Session& session) {
+std::vector<FenceDevice> bmcs_without_password(const Session& session,
+                                               const std::vector<FenceDevice>& devices) {
     const config::HostConfig host = session.host();
-    for (const FenceDevice& device : host.cluster.devices) ask_if_missing(session, host, device);
-    return host.cluster.devices;
+    std::vector<FenceDevice> lacking;
+    for (const FenceDevice& device : devices) {
+        if (is_bmc(device) && has_agent(device.agent) && !device.secrets.empty() &&
+            (may_run_device(device, host.self) || is_left_out(device, host)) &&
+            !std::filesystem::exists(secrets_file(session, device)) &&
+            std::ranges::count(lacking, device.secrets, &FenceDevice::secrets) == 0)
+            lacking.push_back(device);
+    }
+    return lacking;
 }
 
-void ask_newer_passwords(const Session& session, const std::vector<FenceDevice>& asked) {
-    const config::HostConfig host = session.host();
-    for (const FenceDevice& device : session.state().devices) {
-        if (std::ranges::count(asked, device.secrets, &FenceDevice::secrets) == 0 &&
-            (session.is_at_terminal() || session.has_answer("password." + device.secrets)))
-            ask_if_missing(session, host, device);
+void store_fence_passwords(const Session& session) {
+    for (const FenceDevice& device : bmcs_without_password(session, session.host().cluster.devices))
+        store_password(session, device, password_key(device), "later");
+}
+
+void store_newer_passwords(const Session& session) {
+    for (const FenceDevice& device : bmcs_without_password(session, session.state().devices)) {
+        if (session.has_answer("password." + device.secrets))
+            store_password(session, device, password_key(device), "later");
     }
 }
 
-void ask_coming_passwords(const Session& session) {
+void store_coming_passwords(const Session& session) {
     const ClusterState state = session.state();
-    const bool asks = session.is_at_terminal() && has_common_password(state) == false;
     for (const AgreedMember& member : state.members) {
         const FenceDevice device{.name = bmc_name(member), .secrets = bmc_name(member)};
-        if (member.role == Role::witness ||
-            std::ranges::count(state.devices, device.secrets, &FenceDevice::secrets) > 0)
-            continue;
-        const bool is_invited = member.join_state == AgreedMember::JoinState::invited;
-        if ((asks && is_invited) || session.has_answer(password_key(device)))
-            ask_password(session, device, password_key(device),
-                         std::filesystem::exists(secrets_file(session, device)) ? "keep" : "later");
+        if (member.role != Role::witness && session.has_answer(password_key(device)) &&
+            std::ranges::count(state.devices, device.secrets, &FenceDevice::secrets) == 0)
+            store_password(
+                session, device, password_key(device),
+                std::filesystem::exists(secrets_file(session, device)) ? "keep" : "later");
     }
 }
 

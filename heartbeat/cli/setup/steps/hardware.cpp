@@ -1,7 +1,7 @@
 #include "heartbeat/cli/setup/steps/hardware.hpp"
 
 #include "heartbeat/base/service/program_output.hpp"
-#include "heartbeat/cli/setup/steps/dialogue.hpp"
+#include "heartbeat/cli/setup/steps/output.hpp"
 #include "netmon/rtnetlink.hpp"
 
 #include <filesystem>

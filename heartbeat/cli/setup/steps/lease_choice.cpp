@@ -95,7 +95,7 @@ LeaseChoice lease_for(const ClusterState& state, Duration usual) {
 }
 
 bool was_ever_armed(const ClusterState& state) {
-    // Below level 3 an arming left no index, but the nodes opened their watchdogs.
+    // In a ledger of an old release, only the opened watchdogs show an earlier arming.
     return state.armed == Armed::yes || state.armed_index != 0 ||
            std::ranges::any_of(state.members, [](const AgreedMember& member) {
                return member.self_fencing.has_value();
@@ -103,8 +103,7 @@ bool was_ever_armed(const ClusterState& state) {
 }
 
 bool may_choose_lease(const ClusterState& state) {
-    // Older nodes would wait a whole lease for a deaf owner.
-    return !was_ever_armed(state) && state.level >= 4 &&
+    return !was_ever_armed(state) &&
            (state.timing == Timing::founding() || state.timing == slow_timing);
 }
 

@@ -1,4 +1,4 @@
-// What the steps would offer on this host, which may be bare. Asking changes nothing.
+// What the steps could set up on this host, which may be bare. It changes nothing.
 #pragma once
 
 #include "heartbeat/cli/setup/steps/session.hpp"
@@ -17,7 +17,7 @@ struct WatchdogOffer {
     std::int64_t timeouts = 0;  ///< how often `reset` counts a timeout that the timing sets
 };
 
-/// A terminal's proposal comes first. `none` is not among them.
+/// The best comes first. `none` is not among them.
 std::vector<WatchdogOffer> watchdog_offers(const Timing& timing = Timing::founding());
 /// `counts` says whether it is trusted now.
 WatchdogOffer configured_watchdog(const config::WatchdogConfig& chosen,

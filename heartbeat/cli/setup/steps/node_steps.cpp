@@ -1,4 +1,4 @@
-// The order of the steps that set up one node.
+// The order in which the steps apply an answer file.
 #include "heartbeat/cli/client/becoming_member.hpp"
 #include "heartbeat/cli/client/waiting.hpp"
 #include "heartbeat/cli/commands/life.hpp"
@@ -16,49 +16,34 @@
 namespace inquest::cli::setup {
 namespace {
 
-void write_first_files(Session& session) {
-    const Traces found = traces(folders(session.command));
-    if (found.removed)
-        stop("this node was removed from its cluster", "run `inquest reset-node` first");
-    if (found.member && found.node.empty())
-        stop("this node is a member, but its configuration is invalid",
-             "see `inquest config check`; a restart of inquestd restores cluster.toml");
-    const bool is_joining = found.begun == Traces::Begun::joining;
-    if (!is_joining &&
-        (found.member || (found.begun == Traces::Begun::founding && !found.node.empty())))
+void write_first_files(const Session& session) {
+    const Standing standing = standing_of(session.command);
+    if (standing == Standing::member) {
+        const Traces found = traces(folders(session.command));
         return tell("This is the node " + found.node + " of the cluster " + found.cluster + ".");
-    if (const auto why = is_joining ? std::nullopt : occupied(found, Traces::Begun::founding))
-        stop(why->why, why->remedy);
+    }
     heading("Cluster");
-    if (is_joining || is_appliance()) return session.inherit(join_cluster(session));
-    tell("The first node creates the cluster, and prints a token for each other node.");
-    if (session.ask({"action", "Create a cluster, or join one? (create/join)",
-                     session.has_answer("token")     ? "join"
-                     : session.has_answer("cluster") ? "create"
-                                                     : ""}) == "join")
-        session.inherit(join_cluster(session));
+    const char* const founding = session.has_answer("cluster") ? "create" : "";
+    if (standing == Standing::joining || is_appliance() ||
+        session.answer("action", session.has_answer("token") ? "join" : founding) == "join")
+        join_cluster(session);
     else
         create_cluster(session);
 }
 
-bool is_vm_host(const Session& session) {
-    const config::HostConfig host = session.host();
-    return host.member(host.self).role != Role::witness;
-}
-
 void start_node(const Session& session) {
-    offer_panic_messages(session);
-    offer_firewall_rules(session);
+    set_up_panic_messages(session);
+    open_firewall(session);
     must(fetch_keys(session.command));
     // A restart of inquestd after the join would be the cluster's first incident.
     const bool is_newcomer = !session.is_daemon_running() &&
                              traces(folders(session.command)).begun == Traces::Begun::joining;
-    if (is_newcomer && is_vm_host(session)) choose_watchdog(session);
+    if (is_newcomer && is_vm_host(session)) set_up_watchdog(session);
     heading("Starting inquestd and testing the paths");
     must(become_member(session.command, ""));
     if (is_newcomer || !is_vm_host(session)) return;
-    choose_timing(session);
-    choose_watchdog(session);
+    set_timing(session);
+    set_up_watchdog(session);
 }
 
 FenceTopology own_fencing(const Session& session) {
@@ -81,7 +66,36 @@ std::string awaited_prober(const Session& session, const FenceDevice& device) {
     return "";
 }
 
-/// Until another node has probed a new BMC, nothing shows that it lacks the password.
+/// A cluster that has been in service keeps its choices, and only a new node adopts them.
+std::set<std::string> keys_to_assume(const ClusterState& state, bool is_new_node) {
+    if (!was_ever_armed(state)) return config::assumed_keys();
+    std::set<std::string> adopted;
+    if (is_new_node && state.device(ceph_device) != nullptr) adopted.insert("ceph");
+    if (is_new_node && recovery_policy(state).mend_bonds) adopted.insert("mend_bonds");
+    return adopted;
+}
+
+}  // namespace
+
+Standing standing_of(const Command& command) {
+    const Traces found = traces(folders(command));
+    if (found.removed)
+        stop("this node was removed from its cluster", "run `inquest reset-node` first");
+    if (found.member && found.node.empty())
+        stop("this node is a member, but its configuration is invalid",
+             "see `inquest config check`; a restart of inquestd restores cluster.toml");
+    if (found.begun == Traces::Begun::joining) return Standing::joining;
+    if (found.member || (found.begun == Traces::Begun::founding && !found.node.empty()))
+        return Standing::member;
+    if (const auto why = occupied(found, Traces::Begun::founding)) stop(why->why, why->remedy);
+    return Standing::bare;
+}
+
+bool is_vm_host(const Session& session) {
+    const config::HostConfig host = session.host();
+    return host.member(host.self).role != Role::witness;
+}
+
 void await_first_probes(const Session& session, const FenceTopology& before) {
     const FenceTopology now = own_fencing(session);
     Waiting waiting(session.command.life.timeout);
@@ -97,18 +111,7 @@ void await_first_probes(const Session& session, const FenceTopology& before) {
     }
 }
 
-/// A cluster that has been in service keeps its choices, and only a new node adopts them.
-std::set<std::string> keys_to_assume(const ClusterState& state, bool is_new_node) {
-    if (!was_ever_armed(state)) return config::assumed_keys();
-    std::set<std::string> adopted;
-    if (is_new_node && state.device(ceph_device) != nullptr) adopted.insert("ceph");
-    if (is_new_node && recovery_policy(state).mend_bonds) adopted.insert("mend_bonds");
-    return adopted;
-}
-
-}  // namespace
-
-void join_and_start(Session session) {
+void join_and_start(const Session& session) {
     write_first_files(session);
     start_node(session);
 }
@@ -117,32 +120,33 @@ wire::Exit take_steps(Session session) {
     const bool is_new_node = !traces(folders(session.command)).member;
     if (is_new_node) session.assume(config::assumed_keys());
     write_first_files(session);
-    const std::vector<FenceDevice> asked = ask_fence_passwords(session);
+    store_fence_passwords(session);
     start_node(session);
     session.assume(keys_to_assume(session.state(), is_new_node));
     set_default_recovery(session);
-    ask_newer_passwords(session, asked);
+    store_newer_passwords(session);
     const FenceTopology former_fencing = own_fencing(session);
     set_up_fencing(session);
     set_up_notifications(session);
     if (!is_vm_host(session)) {
-        tell("This witness is ready. Run `inquest setup` on another node to arm the cluster.");
+        tell(witness_ready);
         return wire::Exit::healthy;
     }
     set_up_ceph(session);
-    offer_live_migration(session);
-    offer_guarding_by_tag(session);
-    offer_proxmox_page(session);
+    set_up_live_migration(session);
+    set_up_guarding_by_tag(session);
+    set_up_proxmox_page(session);
     invite_nodes(session);
-    ask_coming_passwords(session);
+    store_coming_passwords(session);
     set_fence_levels(session);
-    offer_panic_delay(session);
-    offer_bond_mending(session);
-    offer_short_lease(session);
-    offer_long_lease(session);
+    set_panic_delay(session);
+    set_up_bond_mending(session);
+    set_short_lease(session);
+    set_long_lease(session);
     await_first_probes(session, former_fencing);
-    if (!offer_arming(session)) return wire::Exit::healthy;
-    offer_vms(session);
+    set_up_recovery(session);
+    if (!arm_cluster(session)) return wire::Exit::healthy;
+    guard_vms(session);
     conclude(session);
     return wire::Exit::healthy;
 }

@@ -1,6 +1,6 @@
 #include "heartbeat/cli/setup/steps/proxmox_hints.hpp"
 
-#include "heartbeat/cli/setup/steps/dialogue.hpp"
+#include "heartbeat/cli/setup/steps/output.hpp"
 
 #include <cctype>
 

@@ -14,8 +14,14 @@ void must(wire::Exit exit) {
 }
 
 Session::Session(Command typed, RunCommand run_command)
-    : Dialogue(typed.life.file), command(std::move(typed)), run_(run_command) {
+    : AnswerFile(typed.life.file), command(std::move(typed)), run_(run_command) {
     command.life.guided = true;
+}
+
+Session Session::with(const Keys& answers) const {
+    Session copy = *this;
+    copy.add_answers(answers);
+    return copy;
 }
 
 wire::Exit Session::run(const std::vector<std::string>& words) const {

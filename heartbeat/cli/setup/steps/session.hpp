@@ -1,11 +1,12 @@
-// One run of the wizard: its dialogue, and the commands that its steps use. A failure throws Stop.
+// One run of setup: its answers, and the commands that its steps use. A failure throws Stop.
 #pragma once
 
 #include "heartbeat/api/status.hpp"
 #include "heartbeat/api/vms.hpp"
 #include "heartbeat/base/files/whole_file.hpp"
 #include "heartbeat/cli/client/agreed_config.hpp"
-#include "heartbeat/cli/setup/steps/dialogue.hpp"
+#include "heartbeat/cli/setup/steps/answer_file.hpp"
+#include "heartbeat/cli/setup/steps/output.hpp"
 
 #include <filesystem>
 #include <string>
@@ -24,9 +25,14 @@ T must(Or<T> result) {
 /// A degraded result passes.
 void must(wire::Exit exit);
 
-class Session : public Dialogue {
+class Session : public AnswerFile {
  public:
     Session(Command typed, RunCommand run_command);
+
+    /// A copy with these answers too.
+    Session with(const Keys& answers) const;
+    /// True in `inquest setup --part`, whose answers come from a plan.
+    bool is_part() const { return !command.life.part.empty(); }
 
     /// Shows `inquest WORDS...`, and runs it.
     wire::Exit run(const std::vector<std::string>& words) const;

@@ -40,10 +40,7 @@ Gaps design_gaps(const ClusterState& state, const Session& session) {
         gaps.emplace_back("a third vote: invite another node, or a witness");
     std::set<std::string> fates;
     for (const AgreedPath& path : state.paths) fates.insert(path.fate);
-    // A pipe that was written for an earlier release must not arm where it did not before.
-    const bool outlasts_reboot = state.timing.lease >= switch_reboot_lease &&
-                                 (session.is_at_terminal() || session.is_scripted());
-    if (fates.size() < 2 && !outlasts_reboot)
+    if (fates.size() < 2 && state.timing.lease < switch_reboot_lease)
         gaps.emplace_back("a second failure domain: one switch could cut all heartbeats");
     for (const AgreedMember& member : state.members) {
         const auto& levels = member.fence.levels;
@@ -90,6 +87,24 @@ Gaps missing_passwords(const Session& session) {
     return gaps;
 }
 
+/// The plan of one node knows too little about the others, so it arms only if nothing is missing.
+bool insists_on_arming(const Session& session) {
+    return session.says_yes("arm") && !session.has_answer("plan.only_without_gaps");
+}
+
+bool has_all_members(const ClusterState& state) {
+    return std::ranges::count(state.members, AgreedMember::JoinState::invited,
+                              &AgreedMember::join_state) == 0;
+}
+
+void tell_unarmed(const Session& session) {
+    if (has_all_members(session.state()))
+        return tell(
+            "The cluster only observes. Arm it later with `inquest setup` or `inquest arm`.");
+    tell(std::string(missing_passwords(session).empty() ? "This node is ready. " : "") +
+         "The cluster can be armed once all nodes have joined.");
+}
+
 /// The answers that the wizard awaits after a start. An answers file arms only once all have come,
 /// even if the list has no item for them, or a muted one.
 Gaps awaited_answers(const Session& session) {
@@ -101,7 +116,7 @@ Gaps awaited_answers(const Session& session) {
     }
     const config::HostConfig host = session.host();
     // Scripts run on several nodes at once, so another node may be about to store its password.
-    const bool awaits_others = session.will_confirm("arm") && session.state().armed != Armed::yes;
+    const bool awaits_others = insists_on_arming(session) && session.state().armed != Armed::yes;
     for (const api::FenceProbe& probe : status.fence) {
         const bool may_come = awaits_others && probe.from != host.member(host.self).name;
         if (!may_come && lacks_password(session, host, probe)) continue;
@@ -133,15 +148,14 @@ void renew_check(const Session& session) {
         session.run({"doctor"});
 }
 
-/// The list has power cuts only once the cluster is armed. Returns whether nothing is wrong.
-bool show_before_arming(const Session& session, const Gaps& gaps) {
+/// The list has power cuts only once the cluster is armed.
+void show_before_arming(const Session& session, const Gaps& gaps) {
     const health::Survey survey = must(health::survey(session.command.run));
     if (!survey.list.findings.empty()) print(health_text(screen_here(), survey.list));
     for (const std::string& gap : gaps) tell("Missing: " + gap + ".");
     const api::Checks power_cuts =
         bmc_loss_warnings(session.host_with(session.node_text()), survey.status);
     for (const api::Check& one : power_cuts) tell("Warning: " + one.what + "; " + one.remedy + ".");
-    return survey.list.findings.empty() && gaps.empty() && power_cuts.empty();
 }
 
 bool may_own_vms(const Session& session) {
@@ -183,53 +197,46 @@ std::vector<std::string> vms_in(const std::string& answer, IsKnown is_known) {
 
 }  // namespace
 
-bool offer_arming(const Session& session) {
+bool arm_cluster(const Session& session) {
     heading("Arming");
     const ClusterState state = session.state();
-    const bool is_whole = std::all_of(
-        state.members.begin(), state.members.end(),
-        [](const AgreedMember& one) { return one.join_state == AgreedMember::JoinState::joined; });
+    const bool is_whole = has_all_members(state);
     Gaps gaps = design_gaps(state, session);
-    const bool will_arm = state.armed != Armed::yes && session.will_confirm("arm");
+    const bool will_arm = state.armed != Armed::yes && insists_on_arming(session);
     const std::string timeout = gaps.empty() || will_arm ? session.command.life.timeout : "5s";
     Gaps passing = is_whole ? await_answers(session, timeout) : Gaps();
     const Gaps passwords = missing_passwords(session);
     passing.insert(passing.begin(), passwords.begin(), passwords.end());
     gaps.insert(gaps.end(), passing.begin(), passing.end());
     renew_check(session);
-    const bool lacks_nothing = state.armed != Armed::yes && show_before_arming(session, gaps);
-    const bool leads = session.is_at_terminal() && !session.follows_inviter();
-    if (is_whole || state.armed == Armed::yes || leads || session.is_scripted())
-        set_up_recovery(session);
     if (state.armed == Armed::yes) {
         tell("The cluster is armed.");
         print(forecast_text(screen_here(), session.vms()));
         return true;
     }
-    if (!is_whole) {
-        tell(std::string(passwords.empty() ? "This node is ready. " : "") +
-             "The last node's setup offers to arm the cluster.");
-        return false;
-    }
-    set_up_placement(session);
-    tell(std::string(lacks_nothing ? "Nothing is missing. " : "") +
-         "An armed cluster fences a lost node, and restarts its guarded VMs elsewhere.");
+    show_before_arming(session, gaps);
+    if (is_whole) set_up_placement(session);
     const bool risks_all = is_stopped_by_switch_reboot(session.state());
-    if (risks_all) tell(std::string("But ") + switch_reboot_harm + ".");
-    if (!session.confirms({"arm", "Arm the cluster now?",
-                           gaps.empty() && !risks_all && !session.is_scripted() ? "yes" : "no"})) {
-        tell("The cluster only observes. Arm it later with `inquest setup` or `inquest arm`.");
+    if (!is_whole || !(will_arm || (session.says_yes("arm") && gaps.empty() && !risks_all))) {
+        tell_unarmed(session);
         return false;
     }
-    if (session.is_scripted() && risks_all && !session.has_answer("plan.despite_gaps"))
+    if (risks_all && !session.has_answer("plan.despite_gaps"))
         stop(std::string("the cluster is not armed: ") + switch_reboot_harm, switch_reboot_remedy);
-    if (session.is_scripted() && !passing.empty())
-        stop("the cluster is not armed: it lacks " + passing.front(), "");
+    if (!passing.empty()) stop("the cluster is not armed: it lacks " + passing.front(), "");
     must(session.run({"arm"}));
     return true;
 }
 
-void offer_vms(const Session& session) {
+void conclude_unarmed(const Session& session) {
+    heading("Result");
+    Gaps gaps = design_gaps(session.state(), session);
+    std::ranges::move(missing_passwords(session), std::back_inserter(gaps));
+    show_before_arming(session, gaps);
+    tell_unarmed(session);
+}
+
+void guard_vms(const Session& session) {
     Waiting waiting(session.command.life.timeout);
     while (session.host().watchdog && !may_own_vms(session) &&
            waiting.goes_on("the watchdog to open"))
@@ -253,8 +260,7 @@ void offer_vms(const Session& session) {
         }
         return std::nullopt;
     };
-    for (const std::string& name :
-         vms_in(session.ask({"guard", "VMs to guard", "none", check}), is_known)) {
+    for (const std::string& name : vms_in(session.answer("guard", "none", check), is_known)) {
         if (is_guarded(name)) continue;
         must(session.run({"vm", "guard", name}));
     }

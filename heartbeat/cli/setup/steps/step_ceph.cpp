@@ -78,19 +78,9 @@ void report_uncovered_pools(const FenceDevice& device, const ceph::Cluster& ceph
                     fmt::join(names, ", "), fence_covers_max));
 }
 
-/// The timers belong to Ceph's administrator, so Enter keeps them.
-void offer_timers(const Session& session, const ceph::Cluster& ceph) {
-    if (ceph.long_timers.empty() || session.follows_inviter()) return;
-    if (!session.is_at_terminal() && !session.has_answer("ceph_timers")) return;
-    std::vector<std::string> changes;
-    for (const ceph::Timer& timer : ceph.long_timers)
-        changes.push_back(fmt::format("{} from {} to {}", timer.name, timer.value, timer.proposed));
-    tell(fmt::format(
-        "All guests on Ceph pause when a node with a monitor or OSDs is lost. These options "
-        "shorten the pause: {}. They apply to the whole Ceph cluster, and an overloaded one may "
-        "then repeat its elections. See docs/reference/storage.md.",
-        fmt::join(changes, ", ")));
-    if (!session.chooses("ceph_timers", "Shorten Ceph's timers?")) return;
+/// The timers apply to the whole Ceph cluster, so only a written yes changes them.
+void set_ceph_timers(const Session& session, const ceph::Cluster& ceph) {
+    if (ceph.long_timers.empty() || !session.says_yes("ceph_timers")) return;
     const auto changed = ceph::shorten_timers(ceph_timeout);
     if (!changed) stop(changed.error().why, "see `ceph config dump`");
     for (const ceph::Timer& timer : *changed)
@@ -128,10 +118,7 @@ void set_up_ceph(const Session& session) {
         if (!is_ours && (device.name == ceph_device || device.agent == config::ceph_agent))
             return tell("The wizard leaves your device " + device.name + " as it is.");
     }
-    tell(
-        "Ceph's blocklist fences a node without a BMC, and frees its RBD images at once. It stops "
-        "every Ceph client of that node until the node has rebooted.");
-    if (!has_ceph_plug(state, self) && !session.chooses("ceph", "Fence through Ceph too?")) {
+    if (!has_ceph_plug(state, self) && !session.is_yes("ceph")) {
         if (state.device(ceph_device) != nullptr)
             tell(
                 "Warning: the other nodes fence through Ceph. If this node has the addresses of "
@@ -155,7 +142,7 @@ void set_up_ceph(const Session& session) {
     report_uncovered_pools(device, *ceph);
     if (state.device(ceph_device) == nullptr || *state.device(ceph_device) != device)
         session.change(FenceDeviceSet{device});
-    offer_timers(session, *ceph);
+    set_ceph_timers(session, *ceph);
 }
 
 }  // namespace inquest::cli::setup

@@ -44,7 +44,7 @@ ClusterState state_without(const Session& session, const std::string& device) {
 }
 
 /// An empty `port` is the usual one of either protocol. `system` is the machine at a Redfish BMC;
-/// empty: the whole BMC; nothing: it is not asked yet, and may differ from those in use.
+/// empty: the whole BMC; nothing: it is not known yet, and may differ from those in use.
 std::optional<Error> taken_address(const ClusterState& state, const std::string& host,
                                    const std::string& port,
                                    const std::optional<std::string>& system = std::nullopt) {
@@ -62,54 +62,38 @@ std::optional<Error> taken_address(const ClusterState& state, const std::string&
 }
 
 /// Empty if the BMC manages one machine. Of several, fence_redfish would take the last.
-std::string ask_systems_uri(const Session& session) {
-    const Question uri{"bmc.systems_uri", "URI of this machine, such as /redfish/v1/Systems/1"};
-    if (session.has_answer(uri.key)) return session.ask(uri);
-    tell(
-        "A BMC that manages several machines needs the URI of this one. Otherwise it may power off "
-        "the wrong machine.");
-    if (session.confirms({"bmc.one_machine", "Does this BMC manage only one machine?", "no"}))
-        return "";
-    if (session.is_scripted())
+std::string systems_uri(const Session& session) {
+    if (session.has_answer("bmc.systems_uri")) return session.answer("bmc.systems_uri");
+    if (!session.says_yes("bmc.one_machine"))
         stop("the BMC may manage several machines", "set bmc.systems_uri or bmc.one_machine");
-    return session.ask(uri);
+    return "";
 }
 
-/// Tries IPMI, and then offers Redfish. An answer file that has a Redfish port skips IPMI, and so
-/// does a BMC that `is_shared` with another node. Fails if another device controls that machine.
-tl::expected<Reported, Error> find_protocol(const Session& session, const AgreedMember& self,
-                                            const std::string& host, const std::string& user,
-                                            bool is_shared, std::string& last_port,
-                                            FenceDevice& device) {
-    const Question question{"bmc.redfish_port", "HTTPS port for Redfish, or none", last_port,
-                            [&](const std::string& typed) {
-                                return taken_address(state_without(session, device.name), host,
-                                                     typed);
-                            }};
-    std::string port =
-        is_shared || session.has_answer(question.key) ? session.ask(question) : "none";
+/// Uses Redfish if the answers have a port for it, or if another node has this BMC too, and
+/// otherwise IPMI. Fails if another device controls that machine.
+tl::expected<Reported, Error> test_answered_bmc(const Session& session, const AgreedMember& self,
+                                                const std::string& address, const std::string& user,
+                                                FenceDevice& device) {
+    const ClusterState others = state_without(session, device.name);
+    const auto [host, usual] = host_and_port(address);
+    const bool is_shared = taken_address(others, host, usual, "").has_value();
+    const std::string shared_port = usual.empty() ? https_port : usual;
+    const std::string port = session.answer("bmc.redfish_port", is_shared ? shared_port : "none");
     if (port == "none") {
         if (is_shared)
             return tl::unexpected(Error{"only Redfish can select one of this BMC's machines"});
         if (!has_agent(ipmi_agent))
             stop("fence_ipmilan is not installed", "run `apt install fence-agents ipmitool`");
-        const Reported power = test_login(session, device, self, DeviceOrigin::typed);
-        if (power != Reported::nothing || session.is_scripted()) return power;
-        tell(
-            "IPMI over LAN may be off. Most newer BMCs also speak Redfish, on port 443. Answer "
-            "none to stay with IPMI.");
-        port = last_port = session.ask(question);
-        if (port == "none") return power;
+        return test_login(session, device, self, DeviceOrigin::typed);
     }
     device.agent = redfish_agent;
     // The agent puts the address into a URL unchanged.
     device.options = {{"ip", host.find(':') == std::string::npos ? host : "[" + host + "]"},
                       {"ipport", port}};
-    if (const std::string uri = ask_systems_uri(session); !uri.empty())
+    if (const std::string uri = systems_uri(session); !uri.empty())
         device.options.push_back({"systems_uri", uri});
     device.options.push_back({"username", user});
-    if (const auto taken = taken_address(state_without(session, device.name), host, port,
-                                         config::redfish_system(device)))
+    if (const auto taken = taken_address(others, host, port, config::redfish_system(device)))
         return tl::unexpected(*taken);
     return test_login(session, device, self, DeviceOrigin::typed);
 }
@@ -122,26 +106,23 @@ bool is_accepted(const Session& session, Reported power, bool is_other) {
                     "the wrong machine."
                   : "Check the address, the login, and that IPMI over LAN or Redfish is on. A BMC "
                     "that shares a port with its host often answers only other hosts.");
-    return session.confirms({"bmc.keep_untested", "Keep this address?", "no"});
+    return session.says_yes("bmc.keep_untested");
 }
 
-/// A secrets file that one of the `others` uses is never replaced. `is_common`: nothing asks.
-void ask_own_password(const Session& session, const ClusterState& others, const FenceDevice& before,
-                      std::optional<bool> is_common, FenceDevice& device) {
-    const bool is_anew = session.will_confirm("bmc.replace");
+/// A secrets file that one of the `others` uses is never replaced.
+void store_own_password(const Session& session, const ClusterState& others,
+                        const FenceDevice& before, FenceDevice& device) {
+    const bool replaces = session.says_yes("bmc.replace");
     const bool had_own = !before.secrets.empty() && before.secrets != common_secrets;
     device.secrets = had_own ? before.secrets : device.name;
-    if (is_anew) device.secrets = bmc_name(*others.member(session.host().self));
-    if (!is_common)
-        is_common =
-            session.confirms({"bmc.same_password", "Is one password valid for all BMCs? (yes/no)",
-                              had_own || is_anew ? "no" : "yes"});
-    if (*is_common) device.secrets = common_secrets;
+    if (replaces) device.secrets = bmc_name(*others.member(session.host().self));
+    if (means_yes(session.answer("bmc.same_password", had_own || replaces ? "no" : "yes")))
+        device.secrets = common_secrets;
     if (!std::filesystem::exists(secrets_file(session, device)))
-        ask_password(session, device, "bmc.password", "");
+        store_password(session, device, "bmc.password", "");
     else if (std::ranges::count(others.devices, device.secrets, &FenceDevice::secrets) == 0)
-        ask_password(session, device, "bmc.password",
-                     device.secrets == before.secrets ? "keep" : "");
+        store_password(session, device, "bmc.password",
+                       device.secrets == before.secrets ? "keep" : "");
 }
 
 std::vector<FenceOption> ipmi_options(const std::string& address, const std::string& user) {
@@ -169,53 +150,35 @@ void keep_options(const FenceDevice& before, FenceDevice& device) {
 }
 
 /// The result has the name, the runners and the timeout of `before`.
-std::optional<FenceDevice> ask_own_bmc(const Session& session, const AgreedMember& self,
-                                       const FenceDevice& before) {
-    const ClusterState state = state_without(session, before.name);
+std::optional<FenceDevice> answered_bmc(const Session& session, const AgreedMember& self,
+                                        const FenceDevice& before) {
+    const ClusterState others = state_without(session, before.name);
     const std::string found = find_bmc();
-    std::string address = session.is_scripted() && !session.has_answer("bmc.password") ? "" : found;
-    std::string user = usual_user(session.state());
-    std::string redfish_port = "none";
-    std::optional<bool> is_common;
-    if (session.is_at_terminal() && before.secrets.empty()) is_common = has_common_password(state);
-    for (;;) {
-        address = session.ask({"bmc.address", "Address of this node's BMC",
-                               address.empty() ? "none" : address, [&](const std::string& typed) {
-                                   const auto [host, port] = host_and_port(typed);
-                                   return taken_address(state, host, port);
-                               }});
-        if (address == "none") return std::nullopt;
-        user = session.ask({"bmc.user", "IPMI user", user});
-        const auto [host, port] = host_and_port(address);
-        FenceDevice device{.name = before.name,
-                           .agent = ipmi_agent,
-                           .run_by = before.run_by,
-                           .timeout = before.timeout};
-        device.options = ipmi_options(address, user);
-        if (!session.command.life.part.empty()) keep_options(before, device);
-        // After a failed test it asks, since this BMC may be the exception.
-        ask_own_password(session, state, before, std::exchange(is_common, std::nullopt), device);
-        const bool is_shared = taken_address(state, host, port, "").has_value();
-        if (is_shared) redfish_port = port.empty() ? https_port : port;
-        const auto tested =
-            find_protocol(session, self, host, user, is_shared, redfish_port, device);
-        if (!tested) {
-            if (session.is_scripted())
-                stop(tested.error().message, "correct bmc.address or bmc.systems_uri");
-            tell("FAILED: " + tested.error().message + ".");
-            continue;
-        }
-        const Reported power = *tested;
-        if (is_accepted(session, power, !found.empty() && found != host)) {
-            if (power != Reported::on)
-                tell("Keeping it, with " + device.agent +
-                     ". Run `inquest setup` on another node "
-                     "afterwards, which tests it and completes its settings.");
-            return device;
-        }
-        if (session.is_scripted())
-            stop("the BMC fails its test", "correct bmc.address, bmc.user or bmc.password");
-    }
+    const auto check = [&](const std::string& typed) {
+        const auto [host, port] = host_and_port(typed);
+        return taken_address(others, host, port);
+    };
+    const std::string address = session.answer(
+        "bmc.address", found.empty() || !session.has_answer("bmc.password") ? "none" : found,
+        check);
+    if (address == "none") return std::nullopt;
+    const std::string user = session.answer("bmc.user", usual_user(session.state()));
+    FenceDevice device{.name = before.name,
+                       .agent = ipmi_agent,
+                       .options = ipmi_options(address, user),
+                       .run_by = before.run_by,
+                       .timeout = before.timeout};
+    if (session.is_part()) keep_options(before, device);
+    store_own_password(session, others, before, device);
+    const auto power = test_answered_bmc(session, self, address, user, device);
+    if (!power) stop(power.error().message, "correct bmc.address or bmc.systems_uri");
+    if (!is_accepted(session, *power, !found.empty() && found != host_and_port(address).first))
+        stop("the BMC fails its test", "correct bmc.address, bmc.user or bmc.password");
+    if (*power != Reported::on)
+        tell("Keeping it, with " + device.agent +
+             ". Run `inquest setup` on another node afterwards, which tests it and completes its "
+             "settings.");
+    return device;
 }
 
 void review_own_bmc(const Session& session, const ClusterState& state, const AgreedMember& self,
@@ -223,7 +186,7 @@ void review_own_bmc(const Session& session, const ClusterState& state, const Agr
     const StoredBmc verdict = judge_stored_bmc(session, state, self, stored);
     if (verdict == StoredBmc::keep) return;
     const auto device =
-        verdict == StoredBmc::replace ? ask_own_bmc(session, self, stored) : std::nullopt;
+        verdict == StoredBmc::replace ? answered_bmc(session, self, stored) : std::nullopt;
     if (!device) return remove_stored_bmc(session, self.id, stored);
     if (*device == stored) return;
     session.change(FenceDeviceSet{*device});
@@ -244,16 +207,15 @@ void add_own_bmc(const Session& session, const ClusterState& state, const Agreed
     FenceTopology plan = self.fence;
     if (!plan.levels.empty()) {
         const std::string written = session.written_answer("bmc.address");
-        const bool is_offered = session.is_at_terminal() && has_room_for_bmc(state, self);
-        if (!is_offered && (written.empty() || written == "none"))
+        if (written.empty() || written == "none")
             return tell("Fencing of this node is configured.");
         if (!has_room_for_bmc(state, self))
             return tell("Warning: bmc.address is not used, because this node is fenced by " +
                         describe(plan) + ". Change that with `inquest config push`.");
     }
-    tell("The other nodes power this node off through its BMC before they start its VMs.");
+
     const auto device =
-        ask_own_bmc(session, self, {.name = bmc_name(self), .run_by = all_but_witnesses(state)});
+        answered_bmc(session, self, {.name = bmc_name(self), .run_by = all_but_witnesses(state)});
     if (!device) return;
     session.change(FenceDeviceSet{*device});
     if (plan.levels.empty()) return;
@@ -277,22 +239,20 @@ bool may_get_own_secrets(const ClusterState& state, const FenceDevice& device, M
 }
 
 /// Only a password that works is stored, in the secrets file `file`.
-Reported try_other_passwords(const Session& session, FenceDevice& device, const AgreedMember& node,
-                             const std::string& file) {
+Reported try_other_password(const Session& session, FenceDevice& device, const AgreedMember& node,
+                            const std::string& file) {
     FenceDevice trial = device;
     trial.secrets = trial_secrets;
-    while (ask_password(session, trial, password_key(device), "keep")) {
-        const Reported power = test_login(session, trial, node, DeviceOrigin::stored);
-        if (has_logged_in(power)) {
-            device.secrets = file;
-            std::filesystem::rename(secrets_file(session, trial), secrets_file(session, device));
-            device.options = trial.options;
-            return power;
-        }
+    if (!store_password(session, trial, password_key(device), "keep")) return Reported::nothing;
+    const Reported power = test_login(session, trial, node, DeviceOrigin::stored);
+    if (!has_logged_in(power)) {
         std::filesystem::remove(secrets_file(session, trial));
-        if (session.is_scripted()) break;
+        return Reported::nothing;
     }
-    return Reported::nothing;
+    device.secrets = file;
+    std::filesystem::rename(secrets_file(session, trial), secrets_file(session, device));
+    device.options = trial.options;
+    return power;
 }
 
 /// Stores what a successful test has changed in the device.
@@ -339,12 +299,17 @@ class OtherBmcs {
                             "every node that runs it (docs/reference/fencing.md).");
             file = stored.name;
         }
-        tell("Another password may work for " + stored.name + ".");
+
         FenceDevice device = stored;
-        const Reported power = try_other_passwords(session_, device, node, file);
-        if (has_logged_in(power)) replaced_.insert(file);
+        const Reported power = try_other_password(session_, device, node, file);
+        if (has_logged_in(power))
+            replaced_.insert(file);
+        else
+            unrepaired.push_back(stored);
         take(power, stored, device);
     }
+
+    std::vector<FenceDevice> unrepaired;
 
  private:
     void take(Reported power, const FenceDevice& stored, const FenceDevice& device) {
@@ -397,7 +362,8 @@ std::vector<MemberId> all_but_witnesses(const ClusterState& state) {
     return members;
 }
 
-void test_other_bmcs(const Session& session) {
+std::vector<FenceDevice> test_other_bmcs(const Session& session) {
+    run_devices_here(session);
     const ClusterState state = session.state();
     const MemberId self = session.host().self;
     OtherBmcs bmcs(session, self);
@@ -418,12 +384,13 @@ void test_other_bmcs(const Session& session) {
         }
     }
     for (const auto& [device, member] : failed) bmcs.repair(*device, *member);
+    return bmcs.unrepaired;
 }
 
-bool try_bmc(const Session& session, const AgreedMember& node) {
+wire::Exit try_bmc(const Session& session, const AgreedMember& node) {
     const std::vector<FenceDevice> stored = stored_bmcs(session, session.state(), node);
-    const std::string address = session.ask({"bmc.address", "Address of the BMC of " + node.name});
-    const std::string user = session.ask({"bmc.user", "IPMI user", usual_user(session.state())});
+    const std::string address = session.answer("bmc.address");
+    const std::string user = session.answer("bmc.user", usual_user(session.state()));
     FenceDevice device{.name = stored.empty() ? bmc_name(node) : stored.front().name,
                        .agent = ipmi_agent,
                        .options = ipmi_options(address, user),
@@ -433,17 +400,15 @@ bool try_bmc(const Session& session, const AgreedMember& node) {
     const auto [host, port] = host_and_port(address);
     if (const auto taken = taken_address(others, host, port)) {
         tell("FAILED: " + taken->message + ".");
-        return false;
+        return wire::Exit::failed;
     }
-    const bool is_shared = taken_address(others, host, port, "").has_value();
-    std::string redfish_port = port.empty() ? https_port : port;
-    ask_password(session, device, "bmc.password", "");
+    store_password(session, device, "bmc.password", "");
     try {
-        const auto power =
-            find_protocol(session, node, host, user, is_shared, redfish_port, device);
+        const auto power = test_answered_bmc(session, node, address, user, device);
         std::filesystem::remove(secrets_file(session, device));
         if (!power) tell("FAILED: " + power.error().message + ".");
-        return power == Reported::on;
+        if (power == Reported::nothing) return wire::Exit::degraded;
+        return power == Reported::on ? wire::Exit::healthy : wire::Exit::failed;
     } catch (const Stop&) {
         std::filesystem::remove(secrets_file(session, device));
         throw;
@@ -456,7 +421,7 @@ void set_up_fencing(const Session& session) {
     const AgreedMember& self = *state.member(session.host().self);
     if (self.role == Role::witness) return excuse_witness(session);
     heading("Fencing");
-    if (!session.will_confirm("bmc.replace")) test_other_bmcs(session);
+    if (!session.is_part() && !session.says_yes("bmc.replace")) test_other_bmcs(session);
     if (const std::string shared = bmc_port_here(session.command); !shared.empty())
         tell("On this node " + shared +
              ". If that cable fails, fencing needs a later level, such as the watchdog.");

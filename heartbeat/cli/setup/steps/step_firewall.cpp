@@ -1,4 +1,4 @@
-// Offers rules for the firewall. Without them it passes only the answers to this node's own
+// Adds rules to the firewall. Without them it passes only the answers to this node's own
 // datagrams, and drops panic messages and the keeper's heartbeats.
 #include "heartbeat/base/service/program_output.hpp"
 #include "heartbeat/cli/client/conversation.hpp"
@@ -24,6 +24,8 @@
 
 namespace inquest::cli::setup {
 namespace {
+
+constexpr const char* rules_not_added = "They are not added without `firewall = true`.";
 
 struct FirewallRule {
     std::string source;
@@ -107,8 +109,8 @@ std::string management_source() {
     return "";
 }
 
-void offer_missing_rules(const Session& session, std::vector<FirewallRule> rules,
-                         const char* dropped) {
+void add_missing_rules(const Session& session, std::vector<FirewallRule> rules,
+                       const char* dropped) {
     const Json present = firewall_part("/cluster/firewall/rules");
     if (!present.is_array()) return;
     std::erase_if(rules, [&](const FirewallRule& rule) { return is_rule_among(present, rule); });
@@ -121,7 +123,7 @@ void offer_missing_rules(const Session& session, std::vector<FirewallRule> rules
     for (const FirewallRule& rule : rules)
         tell(fmt::format("IN ACCEPT -source {} -p {} -dport {}", rule.source, rule.protocol,
                          rule.ports));
-    if (!session.offers("firewall", "Add these rules?")) return;
+    if (!session.says_yes("firewall")) return tell(rules_not_added);
     for (const FirewallRule& rule : rules) {
         if (!service::succeeds({"pvesh", "create", "/cluster/firewall/rules", "--type", "in",
                                 "--action", "ACCEPT", "--proto", rule.protocol, "--source",
@@ -146,7 +148,7 @@ std::vector<PortOpening> host_openings(const Session& session) {
     const config::HostConfig host = session.host();
     const auto here = config::addresses_here().value_or(std::vector<config::LocalAddress>{});
     const bool migrates =
-        config::has_managed_tls(session.command.etc) || session.will_confirm("live_migration");
+        config::has_managed_tls(session.command.etc) || session.says_yes("live_migration");
     std::vector<PortOpening> openings;
     for (const config::Endpoint& end : host.endpoints) {
         if (end.member != host.self || !is_ip(host.cluster.paths.at(end.path.value).kind)) continue;
@@ -170,7 +172,7 @@ void show_nftables_rules(const Session& session) {
         print("  " + nftables_rule(opening) + "\n");
 }
 
-void offer_host_rules(const Session& session, const std::string& firewall) {
+void add_host_rules(const Session& session, const std::string& firewall) {
     std::vector<std::vector<std::string>> commands;
     std::string shown;
     for (const PortOpening& opening : host_openings(session)) {
@@ -184,7 +186,7 @@ void offer_host_rules(const Session& session, const std::string& firewall) {
     heading("Firewall");
     tell(firewall + " is on. The other nodes need these rules:");
     print(shown);
-    if (!session.offers("firewall", "Add these rules?")) return;
+    if (!session.says_yes("firewall")) return tell(rules_not_added);
     if (!std::ranges::all_of(commands, service::succeeds))
         stop(firewall + " has refused a rule", "add the rules yourself, and run it again");
 }
@@ -211,23 +213,23 @@ bool has_firewall_rules(const Session& session, const std::string& firewall) {
            });
 }
 
-void offer_firewall_rules(const Session& session) {
-    if (session.will_confirm("plan.keeps_firewall")) return;
+void open_firewall(const Session& session) {
+    if (session.says_yes("plan.keeps_firewall")) return;
     if (!proxmox_firewall().empty())
-        return offer_missing_rules(session, member_firewall_rules(session),
-                                   "panic messages and some heartbeats");
+        return add_missing_rules(session, member_firewall_rules(session),
+                                 "panic messages and some heartbeats");
     const std::string firewall = host_firewall();
     if (firewall == plain_nftables) return show_nftables_rules(session);
-    if (!firewall.empty()) offer_host_rules(session, firewall);
+    if (!firewall.empty()) add_host_rules(session, firewall);
 }
 
-void offer_page_firewall_rules(const Session& session, const std::string& port) {
-    if (session.will_confirm("plan.keeps_firewall") || proxmox_firewall().empty()) return;
+void open_page_port(const Session& session, const std::string& port) {
+    if (session.says_yes("plan.keeps_firewall") || proxmox_firewall().empty()) return;
     const std::string source = management_source();
     if (source.empty())
         return tell("warning: `pve-firewall localnet` has failed; allow TCP port " + port +
                     " yourself.");
-    offer_missing_rules(session, {{source, port, "tcp"}}, "requests for the status page");
+    add_missing_rules(session, {{source, port, "tcp"}}, "requests for the status page");
 }
 
 }  // namespace inquest::cli::setup

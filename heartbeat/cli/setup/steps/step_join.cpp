@@ -3,23 +3,22 @@
 #include "heartbeat/cli/client/becoming_member.hpp"
 #include "heartbeat/cli/commands/life.hpp"
 #include "heartbeat/cli/setup/steps/hardware.hpp"
-#include "heartbeat/cli/setup/steps/shared_choices.hpp"
 #include "heartbeat/cli/setup/steps/steps.hpp"
-#include "heartbeat/wire/bus/token_note.hpp"
 
 #include <string>
 #include <vector>
 
 namespace inquest::cli::setup {
-namespace {
 
-/// `answer`: a token, or the name of a file with one.
 std::string token_in(const std::string& answer) {
     return files::read_start(answer, wire::token_text_max + 1).value_or(answer);
 }
 
-std::optional<Error> token_fault(const std::string& answer) {
+Objection token_fault(const std::string& answer) {
     const auto token = wire::decode_token(token_in(answer));
+    if (token && is_appliance() && token->cluster.member(token->member)->role != Role::witness)
+        return Error{
+            "the appliance runs no VMs; remove this node, and invite it with --role witness"};
     if (token) return std::nullopt;
     if (token.error() == wire::TokenRefusal::no_token)
         return Error{"give the text that begins with inquest-join-, or a file that holds it"};
@@ -32,17 +31,14 @@ std::optional<Error> token_fault(const std::string& answer) {
                      : "the token is from a later release; upgrade this node first"};
 }
 
-}  // namespace
-
-Answers join_cluster(const Session& session) {
+void join_cluster(const Session& session) {
     const bool has_begun = !traces(folders(session.command)).node.empty();
     const auto check = [&](const std::string& answer) {
         return has_begun && answer == "same" ? std::nullopt : token_fault(answer);
     };
-    const std::string text =
-        token_in(session.ask({"token", "Token, or its file", has_begun ? "same" : "", check}));
+    const std::string text = token_in(session.answer("token", has_begun ? "same" : "", check));
     const auto token = wire::decode_token(text);
-    if (!token) return {};
+    if (!token) return;
     const AgreedMember& self = *token->cluster.member(token->member);
     tell("The token makes this host the node " + self.name + " of the cluster " +
          token->cluster.name + ".");
@@ -52,14 +48,12 @@ Answers join_cluster(const Session& session) {
         const AgreedPath& path = token->cluster.paths.at(address.path.value);
         if (path.kind != PathKind::disk) continue;
         const std::vector<std::string> disks = find_hardware().disks;
-        for (const std::string& disk : disks) tell("Found " + disk);
+
         joining.life.devices.push_back(
             path.name + "=" +
-            session.ask({"disk." + path.name, "Shared disk of " + path.name,
-                         disks.size() == 1 ? disks.front() : ""}));
+            session.answer("disk." + path.name, disks.size() == 1 ? disks.front() : ""));
     }
     must(begin_join(joining, *token));
-    return choices_in(wire::note_of_token(text));
 }
 
 }  // namespace inquest::cli::setup

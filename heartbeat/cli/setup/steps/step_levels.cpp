@@ -25,16 +25,13 @@ bool needs_power_levels(const ClusterState& state, MemberId member) {
 }
 
 /// For a node that has only its BMC, although its watchdog counts by now.
-bool offer_self_level(const Session& session, const ClusterState& state, const AgreedMember& self,
-                      const FenceTopology& plan) {
+bool adds_self_level(const Session& session, const ClusterState& state, const AgreedMember& self,
+                     const FenceTopology& plan) {
     if (plan.levels.size() >= fence_levels_max || needs_power_levels(state, self.id)) return false;
     // A plan promises it also beside Ceph's blocklist, which frees only the VMs on Ceph.
-    if (session.will_confirm("plan.self_level"))
+    if (session.says_yes("plan.self_level"))
         return !plan.levels.empty() && std::ranges::none_of(plan.levels, has_self_fencing);
-    if (!depends_on_bmc(plan, state.devices, Trusted::yes)) return false;
-    tell("Every fencing level of this node needs its BMC, which a power cut takes away too.");
-    if (!session.is_at_terminal()) return session.will_confirm("trust_watchdog");
-    return session.confirms({"trust_watchdog", "Rely on the watchdog as the last level?", "yes"});
+    return depends_on_bmc(plan, state.devices, Trusted::yes) && session.says_yes("trust_watchdog");
 }
 
 /// Nothing: the node has no watchdog, or is another one and has not opened it.
@@ -50,7 +47,7 @@ void set_levels_of(const Session& session, const ClusterState& state, const Agre
     FenceTopology plan = member.fence;
     plan.levels = recommended_levels(state, member);
     if (member.id == session.host().self && trust == Trusted::yes &&
-        offer_self_level(session, state, member, plan))
+        adds_self_level(session, state, member, plan))
         plan.levels.push_back({{.kind = FenceMethod::Kind::self_fencing}});
     if (plan == member.fence) return;
     // The ledger refuses `self` once an untrusted watchdog is open. Until then the level stays, and

@@ -21,17 +21,6 @@ void await_guard_start(const Session& session) {
     while (is_starting() && waiting.goes_on("inquest-guardd to start")) continue;
 }
 
-bool wants_managed_tls(const Session& session) {
-    tell(
-        "Without live migration, a move or a node's reboot restarts the VMs. Inquest can give "
-        "libvirt TLS certificates for it, and renew them. Allow TCP port 16514 between the hosts "
-        "only.");
-    tell(
-        "Any holder of the cluster key, such as a witness, can then control libvirt through that "
-        "port. libvirtd restarts once. The VMs keep running.");
-    return session.offers("live_migration", "Set up live migration?");
-}
-
 void tell_migration_tests(const Session& session) {
     for (const api::Check& check : migration_checks(tested_migration_report(session.command))) {
         const std::string remedy = clean(check.remedy);
@@ -41,7 +30,7 @@ void tell_migration_tests(const Session& session) {
 
 }  // namespace
 
-void offer_live_migration(const Session& session) {
+void set_up_live_migration(const Session& session) {
     if (migration_report(session.command).empty()) return;
     await_guard_start(session);
     const Json report = migration_report(session.command);
@@ -60,14 +49,15 @@ void offer_live_migration(const Session& session) {
             "Not set up, since Pacemaker might take a restart of libvirtd for a failure of "
             "its VMs. Run `inquest setup` again after the switch.");
     } else if (found == "none" || report.contains("problem")) {
-        if (found == "none" && !wants_managed_tls(session)) return;
+        if (found == "none" && !session.says_yes("live_migration"))
+            return tell("It stays off without `live_migration = true`.");
         if (!switch_managed_tls(session.command, "on")) {
             if (session.has_answer("live_migration"))
                 stop("live migration is not set up", "correct the error above, and run it again");
             return tell(
                 "Live migration is not set up. Correct that, and run `inquest setup` again.");
         }
-        if (!session.will_confirm("live_migration")) offer_firewall_rules(session);
+        if (!session.says_yes("live_migration")) open_firewall(session);
     }
     tell_migration_tests(session);
 }

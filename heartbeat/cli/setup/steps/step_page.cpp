@@ -2,11 +2,8 @@
 
 #include "heartbeat/base/service/program_output.hpp"
 #include "heartbeat/cli/commands/notes_link.hpp"
-#include "heartbeat/cli/setup/steps/steps.hpp"
 #include "heartbeat/config/proxmox_page.hpp"
 #include "vmguard/proxmox/config/survey.hpp"
-
-#include <fmt/format.h>
 
 #include <chrono>
 #include <filesystem>
@@ -36,17 +33,6 @@ void restart_page() {
         tell("warning: inquest-webd has not restarted; see `journalctl -u inquest-webd`.");
 }
 
-bool accepts_proxmox_page(const Session& session) {
-    // Release 0.4 rejects the key, and a node may go back to it until the level has risen.
-    if (!has_level_4(session, session.state(), "proxmox_page")) return false;
-    heading("Status page");
-    tell(fmt::format(
-        "Inquest can show its read-only page on HTTPS port {} to everybody who is logged in to "
-        "Proxmox with Sys.Audit and VM.Audit. The datacenter's Notes get a link to it.",
-        config::proxmox_page_port));
-    return session.offers("proxmox_page", "Serve the page behind Proxmox's log-in?");
-}
-
 void set_proxmox_page(const Session& session) {
     std::error_code ignored;
     const bool has_ipv6 = std::filesystem::exists("/proc/net/if_inet6", ignored);
@@ -59,17 +45,17 @@ void set_proxmox_page(const Session& session) {
 
 }  // namespace
 
-void offer_proxmox_page(const Session& session) {
+void set_up_proxmox_page(const Session& session) {
     if (!proxmox::is_installed()) return;
     const bool is_new =
-        !config::proxmox_page(session.command.etc).is_set && accepts_proxmox_page(session);
+        !config::proxmox_page(session.command.etc).is_set && session.says_yes("proxmox_page");
     if (is_new) set_proxmox_page(session);
     const auto endpoint = config::proxmox_page(session.command.etc).endpoint;
     if (!endpoint) return;
     const std::string port = std::to_string(endpoint->port);
     if (is_new || !is_page_port_open(port)) restart_page();
     link_page_in_notes(port);
-    offer_page_firewall_rules(session, port);
+    open_page_port(session, port);
 }
 
 }  // namespace inquest::cli::setup

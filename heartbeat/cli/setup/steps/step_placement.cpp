@@ -45,9 +45,8 @@ void set_up_placement(const Session& session) {
         proposal = std::max(proposal, today);
     }
     if (proposal == agreed.value_or(0) && !session.has_answer("overcommit_percent")) return;
-    const int percent = std::stoi(
-        session.ask({"overcommit_percent", "Memory overcommit for automatic placement, in percent",
-                     std::to_string(proposal)}));
+    const int percent = std::stoi(session.answer("overcommit_percent", std::to_string(proposal)));
+    tell(fmt::format("Memory overcommit for automatic placement: {} %.", percent));
     session.change(OvercommitSet{static_cast<std::uint16_t>(percent)});
 }
 

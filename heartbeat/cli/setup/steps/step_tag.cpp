@@ -1,4 +1,4 @@
-// Offers to guard the guests of Proxmox VE that get the tag `inquest`.
+// Guards the guests of Proxmox VE that get the tag `inquest`.
 #include "heartbeat/cli/setup/steps/steps.hpp"
 #include "heartbeat/config/proxmox_table.hpp"
 #include "vmguard/proxmox/config/survey.hpp"
@@ -7,15 +7,11 @@
 
 namespace inquest::cli::setup {
 
-void offer_guarding_by_tag(const Session& session) {
+void set_up_guarding_by_tag(const Session& session) {
     const auto& folder = session.command.etc;
     if (!proxmox::is_installed() || config::proxmox_table_of(folder).guard_by_tag.has_value())
         return;
-    heading("The tag inquest");
-    tell(
-        "Inquest can guard each VM or container of this node that gets the tag `inquest` in "
-        "Proxmox's web page. Everybody who may edit a guest's tags can then guard it.");
-    if (!session.offers("guard_by_tag", "Guard by tag?")) return;
+    if (!session.says_yes("guard_by_tag")) return;
     const std::string text = config::with_guard_by_tag(session.node_text());
     // This stops the wizard if the new text is invalid.
     session.host_with(text);

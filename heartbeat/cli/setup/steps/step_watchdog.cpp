@@ -1,8 +1,7 @@
-// Chooses the timings of a new cluster, and this node's watchdog.
+// Sets the timings of a new cluster, and this node's watchdog.
 #include "heartbeat/base/service/program_output.hpp"
 #include "heartbeat/cli/client/becoming_member.hpp"
 #include "heartbeat/cli/client/daemon_process.hpp"
-#include "heartbeat/cli/setup/steps/hardware.hpp"
 #include "heartbeat/cli/setup/steps/lease_choice.hpp"
 #include "heartbeat/cli/setup/steps/node_facts.hpp"
 #include "heartbeat/cli/setup/steps/steps.hpp"
@@ -49,34 +48,29 @@ bool is_untrusted_mux(const config::WatchdogConfig& chosen) {
     return chosen.door == WatchdogDoor::mux && !watchdog::overrules_doubt(chosen.trusted_because);
 }
 
-bool offer_to_trust_mux(const Session& session, const config::HostConfig& host) {
+bool trusts_mux(const Session& session, const config::HostConfig& host) {
     if (watchdog::is_softdog(WatchdogKind::shared)) {
         tell(
             "watchdog-mux feeds softdog, which can hang while the guests write on. So only a fence "
             "device or `inquest confirm-off` lets the VMs of this node fail over.");
         return false;
     }
+    if (!session.says_yes("trust_watchdog")) {
+        tell(
+            "watchdog-mux is not trusted, so only a fence device or `inquest confirm-off` lets the "
+            "VMs of this node fail over.");
+        return false;
+    }
     const Duration wait = host.cluster.timing.lease + configured_watchdog(*host.watchdog).reset;
-    tell(
-        "If you trust watchdog-mux, the other nodes assume that it has reset this node after "
-        "about " +
-        format_duration(wait) +
-        " of silence, and start its VMs even if no BMC answers. Proxmox VE's own HA relies on it "
-        "in the same way.");
-    tell(
-        "The risk is a late reset. The mux counts by the wall clock. If the clock is set back, or "
-        "the host freezes and "
-        "resumes, a VM may run twice and damage its disks.");
-    if (session.offers("trust_watchdog", "Trust watchdog-mux?")) return true;
-    tell("Only a fence device or `inquest confirm-off` lets the VMs of this node fail over.");
-    return false;
+    tell("The other nodes trust watchdog-mux to reset this node within " + format_duration(wait) +
+         ". If the clock is set back, or the host freezes and resumes, a VM may run twice.");
+    return true;
 }
 
-bool offer_to_mask_sleep(const Session& session) {
-    tell(
-        "This machine can be suspended, which stops its watchdog too. The other nodes rely on the "
-        "watchdog only after `systemctl mask sleep.target`.");
-    if (!session.offers("forbid_sleep", "Mask sleep.target now?")) return false;
+/// A suspended machine's watchdog stands still. False: the answers leave sleep.target as it is.
+bool mask_sleep(const Session& session) {
+    if (!session.is_yes("forbid_sleep")) return false;
+    tell("Masking sleep.target, so that the other nodes can rely on the watchdog.");
     if (!service::succeeds({"systemctl", "mask", "sleep.target"}))
         stop("sleep.target cannot be masked", "see the message of systemctl above");
     return true;
@@ -85,23 +79,20 @@ bool offer_to_mask_sleep(const Session& session) {
 /// `text`: node.toml without a watchdog.
 void add_watchdog(const Session& session, std::string text) {
     heading("Watchdog");
-    tell(
-        "A watchdog resets this node if it runs guarded VMs and loses the cluster. It stays off "
-        "until the cluster is armed. Without one, no guarded VM runs here.");
-    const std::string device = ask_watchdog_device(session);
+    const std::string device = load_watchdog(session);
     if (device.empty() && !session.host().watchdog) return;
     if (device.empty() && session.is_daemon_running() && session.status().watchdog.open)
         stop("an open watchdog cannot be removed", "name another one, or disarm and reboot first");
     if (device.empty()) return apply_watchdog(session, text);
     text += "\n[watchdog]\ndevice = " + line(device) + "\n";
     const config::HostConfig host = session.host_with(text);
-    if (is_untrusted_mux(*host.watchdog) && offer_to_trust_mux(session, host)) text += trust_line;
-    if (configured_watchdog(*host.watchdog).needs_sleep_masked) offer_to_mask_sleep(session);
+    if (is_untrusted_mux(*host.watchdog) && trusts_mux(session, host)) text += trust_line;
+    if (configured_watchdog(*host.watchdog).needs_sleep_masked) mask_sleep(session);
     if (host.watchdog->door != WatchdogDoor::mux &&
         host.cluster.timing.watchdog == config::old_mux_watchdog)
         tell(
             "This cluster has timing.watchdog = 141s, which slows this watchdog down and which "
-            "watchdog-mux no longer needs. Once all nodes are upgraded, lower it by "
+            "watchdog-mux no longer needs. Lower it by "
             "docs/reference/proxmox.md.");
     apply_watchdog(session, text);
 }
@@ -122,24 +113,24 @@ std::string with_trust(const Session& session) {
 }
 
 /// For a watchdog that node.toml names already, and that does not count.
-void offer_trust(const Session& session, const config::HostConfig& host) {
+void make_trusted(const Session& session, const config::HostConfig& host) {
     const bool is_mux =
         is_untrusted_mux(*host.watchdog) && !watchdog::is_softdog(WatchdogKind::shared);
     if (!is_mux && !configured_watchdog(*host.watchdog).needs_sleep_masked) return;
     heading("Watchdog");
-    if (!(is_mux ? offer_to_trust_mux(session, host) : offer_to_mask_sleep(session))) return;
+    if (!(is_mux ? trusts_mux(session, host) : mask_sleep(session))) return;
     const std::string text = is_mux ? with_trust(session) : session.node_text();
     apply_watchdog(session, text);
 }
 
 bool wants_another_watchdog(const Session& session, const config::WatchdogConfig& present) {
-    if (!session.will_confirm("replace_watchdog")) return false;
+    if (!session.says_yes("replace_watchdog")) return false;
     if (!session.has_answer("watchdog"))
         stop("replace_watchdog needs watchdog", "name the new one");
     const WatchdogOffer now = configured_watchdog(present);
     const bool ends_trust = present.door == WatchdogDoor::mux && now.counts &&
                             session.has_answer("trust_watchdog") &&
-                            !session.will_confirm("trust_watchdog");
+                            !session.says_yes("trust_watchdog");
     return ends_trust || session.written_answer("watchdog") != now.name;
 }
 
@@ -154,28 +145,22 @@ std::string without_watchdog(const Session& session) {
 
 }  // namespace
 
-void choose_timing(const Session& session) {
+void set_timing(const Session& session) {
     const ClusterState state = session.state();
     const bool is_new =
         state.members.size() == 1 && state.armed == Armed::no && state.timing == Timing::founding();
-    if (!is_new || !(session.is_scripted() ? session.has_answer("timing") : is_virtual_machine()))
-        return;
-    heading("Timing");
-    tell(
-        "Virtual machines pause more often than servers. Slow timing waits 30 s instead of 10 s "
-        "before it fences a silent node.");
-    if (session.ask({"timing", "Timing (default/slow)", "slow"}) != "slow") return;
-    session.change(TimingSet{slow_timing});
+    if (is_new && session.written_answer("timing") == "slow")
+        session.change(TimingSet{slow_timing});
 }
 
-void choose_watchdog(const Session& session) {
+void set_up_watchdog(const Session& session) {
     const config::HostConfig host = session.host();
     if (!host.watchdog)
         add_watchdog(session, session.node_text());
     else if (wants_another_watchdog(session, *host.watchdog))
         add_watchdog(session, without_watchdog(session));
     else
-        offer_trust(session, host);
+        make_trusted(session, host);
 }
 
 }  // namespace inquest::cli::setup

@@ -1,44 +1,68 @@
-// The steps of the wizard. Each asks only for what the node still lacks.
+// The steps of setup. Each applies its answers to what the node still lacks, and asks nothing.
 #pragma once
 
+#include "heartbeat/cli/setup/steps/path_proposals.hpp"
 #include "heartbeat/cli/setup/steps/session.hpp"
 #include "heartbeat/wire/bus/join_token.hpp"
 
-#include <optional>
+#include <cstdint>
+#include <string>
+#include <vector>
 
 namespace inquest::cli::setup {
+
+inline constexpr const char* witness_ready =
+    "This witness is ready. Run `inquest setup` on another node to arm the cluster.";
+
+enum class Standing : std::uint8_t { bare, joining, member };
+/// Stops the setup if this node was removed, or if its files are damaged.
+Standing standing_of(const Command& command);
+/// False for a witness. Pre: the node has its files.
+bool is_vm_host(const Session& session);
 
 /// Takes all steps on this node.
 wire::Exit take_steps(Session session);
 /// Only the first ones: afterwards this node is a member that runs, with its watchdog.
-void join_and_start(Session session);
+void join_and_start(const Session& session);
 
 /// Writes the files of a new cluster's first node, or of a node that joins. Starts nothing.
 void create_cluster(const Session& session);
-/// Returns the choices of the inviting node.
-Answers join_cluster(const Session& session);
+void join_cluster(const Session& session);
+/// The first part of the host name, in lower case.
+std::string short_host_name();
+/// `answer` has names or interfaces of proposals, and PATH=ADDRESS@FATE for other paths.
+tl::expected<std::vector<PathProposal>, std::string> chosen_paths(
+    const std::vector<PathProposal>& proposals, const std::string& answer);
+/// `answer` is a token, or the name of a file with one.
+std::string token_in(const std::string& answer);
+Objection token_fault(const std::string& answer);
 
 bool is_appliance();
 /// Gives the appliance the name and the addresses that its token has.
 void configure_appliance(const Session& session, const wire::JoinToken& token);
 
-void choose_timing(const Session& session);
-void choose_watchdog(const Session& session);
+void set_timing(const Session& session);
+void set_up_watchdog(const Session& session);
 
 void set_up_notifications(const Session& session);
-void offer_guarding_by_tag(const Session& session);
+void set_up_guarding_by_tag(const Session& session);
 /// inquestd reads this answer when it starts, so it comes before its first start.
-void offer_panic_messages(const Session& session);
-void offer_panic_delay(const Session& session);
-void offer_firewall_rules(const Session& session);
+void set_up_panic_messages(const Session& session);
+void set_panic_delay(const Session& session);
+void open_firewall(const Session& session);
 
 void set_up_fencing(const Session& session);
-/// Completes their settings, and asks for another password where one fails.
-void test_other_bmcs(const Session& session);
-/// Tests the answers `bmc.*` as the BMC of another node, and stores nothing. True if it reports on.
-bool try_bmc(const Session& session, const AgreedMember& node);
+/// Completes their settings, and tries the answers' password where one fails. Returns the BMCs for
+/// which another password may work.
+std::vector<FenceDevice> test_other_bmcs(const Session& session);
+/// Tests the answers `bmc.*` as the BMC of this member, and stores nothing. The result is healthy
+/// if it reports on, and degraded if it does not answer.
+wire::Exit try_bmc(const Session& session, const AgreedMember& node);
+/// Until another node has probed a BMC that is not in `before`, nothing shows a missing password.
+void await_first_probes(const Session& session, const FenceTopology& before);
 std::string bmc_name(const AgreedMember& member);
-/// Empty, which lets every node ask, where the cluster has no witness or only one other node.
+/// Empty, which lets every node run a device, where the cluster has no witness or only one other
+/// node.
 std::vector<MemberId> all_but_witnesses(const ClusterState& state);
 
 inline constexpr const char* ceph_device = "ceph";
@@ -52,26 +76,32 @@ std::vector<FenceLevel> recommended_levels(const ClusterState& state, const Agre
 /// A level needs another node to run it, so this follows the invitations.
 void set_fence_levels(const Session& session);
 
-void offer_live_migration(const Session& session);
+void set_up_live_migration(const Session& session);
 
 void invite_nodes(const Session& session);
+/// A guess for a node that is to be invited by `self`; empty: there is none. `known` is an address
+/// of that node on another path, if it has one.
+std::string likely_address(const ClusterState& state, const AgreedMember& self,
+                           const std::string& name, Role role, std::size_t path,
+                           const std::string& known);
 
-void offer_short_lease(const Session& session);
-void offer_long_lease(const Session& session);
+void set_short_lease(const Session& session);
+void set_long_lease(const Session& session);
 
 /// Gives a cluster that an answer file has just founded the policy that `inquest init` would set.
 void set_default_recovery(const Session& session);
 
-/// If the cluster lacks that level and the answer file says yes to `key`, it says what to do.
-bool has_level_4(const Session& session, const ClusterState& state, const std::string& key);
-void offer_bond_mending(const Session& session);
-/// Proposes the actions of the table [recovery] that are off.
+void set_up_bond_mending(const Session& session);
+
 void set_up_recovery(const Session& session);
-/// Proposes the overcommit that the hosts have today, and names hosts that cannot migrate.
+/// By default it allows the overcommit that the hosts have today, and names hosts that cannot
+/// migrate.
 void set_up_placement(const Session& session);
 /// Lists what is missing. Returns whether the cluster is armed afterwards.
-bool offer_arming(const Session& session);
-void offer_vms(const Session& session);
+bool arm_cluster(const Session& session);
+/// Lists what is missing, and says who can arm the cluster.
+void conclude_unarmed(const Session& session);
+void guard_vms(const Session& session);
 /// Shows the list of the armed cluster, and says whether anything is left to do.
 void conclude(const Session& session);
 

@@ -43,7 +43,7 @@ bool has_written_address(const Session& session, const FenceDevice& device, Memb
 
 bool asks_for_another(const Session& session, const FenceDevice& device, MemberId self) {
     const std::string written = session.written_answer("bmc.address");
-    if (!session.will_confirm("bmc.replace"))
+    if (!session.says_yes("bmc.replace"))
         return !written.empty() && written != "none" && !has_written_address(session, device, self);
     if (written.empty()) stop("bmc.replace needs bmc.address", "give the address, or none");
     return true;
@@ -109,18 +109,12 @@ StoredBmc judge_stored_bmc(const Session& session, const ClusterState& state,
         return StoredBmc::keep;
     if (is_inherited) tell("It may be the BMC of the removed node " + self.name + ".");
     const bool is_wrong = is_unused || power == Reported::off || (is_inherited && is_elsewhere);
-    if (session.is_at_terminal()) {
-        const Question keep{"bmc.keep_untested", "Keep " + device.name + " as it is?",
-                            is_wrong || is_inherited ? "no" : "yes"};
-        return session.confirms(keep) ? StoredBmc::keep : StoredBmc::replace;
-    }
     if (is_inherited && (is_written || is_elsewhere) && session.has_answer("bmc.password"))
         return StoredBmc::replace;
     if (is_wrong && self.fence.levels.empty()) return StoredBmc::remove;
     if (is_inherited && !is_written && find_bmc() != host) return StoredBmc::remove;
     tell("Warning: nothing shows that " + device.name +
-         " belongs to this machine. To change it, run `inquest setup` at a terminal, or set "
-         "bmc.address.");
+         " belongs to this machine. To change it, use line 3 of the plan, or set bmc.address.");
     return StoredBmc::keep;
 }
 

@@ -19,7 +19,7 @@ bool may_be_inherited(const ClusterState& state, const AgreedMember& self);
 
 enum class StoredBmc : std::uint8_t { keep, replace, remove };
 
-/// Tests the device, unless the answer file names another. Only a terminal gets a question.
+/// Tests the device, unless the answer file names another.
 StoredBmc judge_stored_bmc(const Session& session, const ClusterState& state,
                            const AgreedMember& self, const FenceDevice& device);
 

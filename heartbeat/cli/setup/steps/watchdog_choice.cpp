@@ -24,7 +24,7 @@ struct WatchdogChoice {
     std::string device;    ///< for node.toml
     std::string module{};  ///< that has to be loaded
 };
-/// The proposal comes first.
+/// The best comes first.
 using WatchdogChoices = std::vector<WatchdogChoice>;
 
 std::string by_identity(std::string_view identity) {
@@ -68,15 +68,15 @@ std::string answer_for(const config::WatchdogConfig& chosen) {
     return found == choices.end() ? chosen.path : found->name;
 }
 
-WatchdogChoice ask_choice(const Dialogue& dialogue, const WatchdogChoices& choices) {
+WatchdogChoice answered_choice(const AnswerFile& answers, const WatchdogChoices& choices) {
     std::vector<std::string> names;
     for (const WatchdogChoice& choice : choices) names.push_back(choice.name);
     const auto check = [&](const std::string& name) -> std::optional<Error> {
         if (std::ranges::count(names, name) > 0) return std::nullopt;
         return Error{"choose from " + join(names, ", ")};
     };
-    tell("Choices: " + join(names, ", "));
-    const std::string name = dialogue.ask({"watchdog", "Watchdog", names.front(), check});
+
+    const std::string name = answers.answer("watchdog", names.front(), check);
     return *std::ranges::find(choices, name, &WatchdogChoice::name);
 }
 
@@ -148,23 +148,18 @@ std::vector<WatchdogOffer> watchdog_offers(const Timing& timing) {
     return offers;
 }
 
-std::string ask_watchdog_device(const Dialogue& dialogue) {
+std::string load_watchdog(const AnswerFile& answers) {
     const bool has_mux = has_watchdog_mux();
     WatchdogChoices choices = choices_here();
-    if (has_mux && choices.size() > 1)
-        tell(
-            "The board has a watchdog that watchdog-mux does not use. With it, VMs fail over after "
-            "a "
-            "power cut even if no fence device answers.");
     choices.push_back({"none", ""});
     for (;;) {
-        const WatchdogChoice choice = ask_choice(dialogue, choices);
+        const WatchdogChoice choice = answered_choice(answers, choices);
         if (choice.module.empty() ||
             (has_mux ? load_driver_beside_mux(choice) : load_driver(choice)))
             return choice.device;
         const std::string fault =
             "the driver " + choice.module + " does not load, or finds no watchdog";
-        if (dialogue.has_answer("watchdog")) stop(fault, "choose another watchdog");
+        if (answers.has_answer("watchdog")) stop(fault, "choose another watchdog");
         tell("FAILED: " + fault + ". The firmware's settings may have switched it off.");
         std::erase_if(choices, [&](const WatchdogChoice& one) { return one.name == choice.name; });
     }

@@ -82,9 +82,8 @@ Plan accepted(const std::vector<Facts>& nodes, const std::string& changes = "") 
     Plan plan = make_plan(nodes).value();
     CHECK(cards_of_unknown_switches(plan) == Names{"eno1", "eno2"});
     const Typing typing("yes\nADMIN\none\ntwo\nthree\nfour\n" + changes + "yes\n");
-    const Dialogue dialogue("");
-    complete_plan(dialogue, plan);
-    REQUIRE(agree_on_plan(dialogue, plan));
+    complete_plan(plan);
+    REQUIRE(agree_on_plan(plan));
     return plan;
 }
 
@@ -134,6 +133,18 @@ TEST_CASE("a plan takes only an address that the node has, and only for one path
     CHECK(fault_of(plan) == "pve2 has 192.0.2.2 on two paths: change line 2");
 }
 
+TEST_CASE("a plan takes a path by hand, and finds the other nodes on it") {
+    std::vector<Facts> nodes = surveyed({});
+    for (Facts& facts : nodes) {
+        facts.networks[0].is_rdma = false;
+        facts.networks[0].is_recommended = false;
+    }
+    const Plan plan = accepted(nodes, "2\nlan-a roce=rdma:198.51.100.1\n\nsw-z\n\n");
+    CHECK(answers_of(plan, plan.nodes[0]).at("paths") ==
+          "lan-a=192.0.2.1@sw-a roce=rdma:198.51.100.1@sw-z");
+    CHECK(plan.nodes[3].addresses.at("roce") == "198.51.100.4");
+}
+
 TEST_CASE("the trust in one node's mux is shown, and can be withdrawn") {
     std::vector<Facts> nodes = surveyed({});
     for (Facts& facts : nodes) facts.watchdog = {"watchdog-mux", true, false, 141};
@@ -147,9 +158,8 @@ TEST_CASE("the trust in one node's mux is shown, and can be withdrawn") {
 TEST_CASE("the mux does not inherit the trust in a board's watchdog that has failed") {
     Plan plan = accepted(surveyed({}));
     const Typing typing("\nno\n");
-    const Dialogue dialogue("");
-    replace_failed_watchdog(dialogue, plan, plan.nodes[0], "");
-    replace_failed_watchdog(dialogue, plan, plan.nodes[1], plan.nodes[0].watchdog.name);
+    replace_failed_watchdog(plan, plan.nodes[0], "");
+    replace_failed_watchdog(plan, plan.nodes[1], plan.nodes[0].watchdog.name);
     CHECK(answers_of(plan, plan.nodes[1]).at("watchdog") == "watchdog-mux");
     CHECK(answers_of(plan, plan.nodes[1]).at("trust_watchdog") == "no");
     CHECK(watchdog_counts(plan, plan.nodes[2]));

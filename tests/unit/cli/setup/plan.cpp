@@ -8,6 +8,7 @@
 #include "heartbeat/cli/setup/plan/plan_options.hpp"
 #include "heartbeat/cli/setup/plan/plan_paths.hpp"
 #include "heartbeat/cli/setup/plan/plan_text.hpp"
+#include "heartbeat/cli/setup/plan/token_choices.hpp"
 #include "heartbeat/cli/setup/steps/answers.hpp"
 
 #include <doctest/doctest.h>
@@ -279,6 +280,49 @@ TEST_CASE("plan: a firewall that has its rules is left alone") {
     CHECK(answers_of(plan, plan.nodes[0]).contains("plan.keeps_firewall"));
     plan.choices["proxmox_page"] = true;
     CHECK_FALSE(has_all_rules(plan));
+}
+
+TEST_CASE("plan: timing has its own line, and one path has a price") {
+    Plan plan = planned({bare(1), bare(2), bare(3)});
+    CHECK(has(plan_text(plan), "10 Timing    fence after 10s of silence; lease 30s"));
+    CHECK_FALSE(has(plan_text(plan), "ONE path"));
+    for (PlannedPath& path : plan.paths) path.is_used = path.name == "lan-a";
+    CHECK(has(plan_text(plan), "if all lose it for 30s, all guarded VMs lose their power"));
+}
+
+TEST_CASE("plan: a witness makes two nodes fit for arming, once it has joined") {
+    Plan plan = planned({bare(1), bare(2)});
+    CHECK(has(plan_text(plan), "11 Witness   NONE"));
+    PlannedNode witness{.facts = bare(3), .entry = Entry::joins, .role = Role::witness};
+    place_on_paths(plan, witness);
+    plan.invited = {witness};
+    CHECK(ends_armed(plan));
+    CHECK(invitation_of(plan, witness) == Names{"invite", "n3", "--role", "witness", "--address",
+                                                "lan-a=192.0.2.3", "--address",
+                                                "ib-a=198.51.100.3"});
+    plan.invited[0].needs_token = true;
+    CHECK_FALSE(ends_armed(plan));
+}
+
+TEST_CASE("plan: one node arms only without gaps, and keeps the choices of its inviter") {
+    ClusterState state = armed_three();
+    state.armed = Armed::no;
+    state.paths.push_back({"back", PathKind::udp, "sw-b", 7740});
+    state.recovery = RecoveryPolicy{};
+    state.members[2].join_state = AgreedMember::JoinState::invited;
+    Facts facts = bare(3);
+    facts.state = state;
+    Plan plan = planned({facts}), inviter = planned({bare(1)});
+    plan.token = "inquest-join-";
+    CHECK(plan.absent.empty());
+    CHECK_FALSE(is_on(plan, "trust_watchdog"));
+    inviter.choices = {{"trust_watchdog", true}, {"proxmox_page", false}};
+    adopt_choices(plan, note_of_choices(inviter));
+    const Keys answers = answers_of(plan, plan.nodes[0]);
+    for (const char* key : {"arm", "plan.only_without_gaps", "trust_watchdog", "ceph"})
+        CHECK(answers.at(key) == "yes");
+    for (const char* key : {"proxmox_page", "recover_storage", "power_on", "mend_bonds"})
+        CHECK_FALSE(answers.contains(key));
 }
 
 TEST_CASE("plan: an expired invitation is no node") {

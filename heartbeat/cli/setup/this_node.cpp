@@ -1,0 +1,71 @@
+#include "heartbeat/cli/setup/this_node.hpp"
+
+#include "heartbeat/cli/setup/appliance_questions.hpp"
+#include "heartbeat/cli/setup/dialogue.hpp"
+#include "heartbeat/cli/setup/discovery.hpp"
+#include "heartbeat/cli/setup/plan/token_choices.hpp"
+#include "heartbeat/cli/setup/steps/steps.hpp"
+#include "heartbeat/wire/bus/token_note.hpp"
+
+namespace inquest::cli::setup {
+namespace {
+
+/// Empty: this node creates a cluster, or is a member by now.
+std::string ask_token(const Session& session, Nodes& nodes) {
+    const Standing standing = standing_of(session.command);
+    if (standing == Standing::member) return "";
+    if (standing == Standing::bare && !is_appliance()) {
+        tell("The first node creates the cluster, and prints a token for each other node.");
+        if (ask_user({"action", "Create a cluster, or join one? (create/join)"}) == "create")
+            return "";
+    }
+    const bool has_begun = standing == Standing::joining;
+    const auto check = [&](const std::string& typed) {
+        return has_begun && typed == "same" ? std::nullopt : token_fault(typed);
+    };
+    const std::string typed =
+        ask_user({"token", "Token, or its file", has_begun ? "same" : "", check});
+    if (typed != "same") return token_in(typed);
+    tell("Completing the join that has begun...");
+    nodes.hosts.emplace("this node", remote::this_host("this node"));
+    nodes.take("this node", "join", {{"watchdog", "none"}, {"plan.keeps_firewall", "yes"}});
+    return "";
+}
+
+Plan plan_of(const Facts& facts) {
+    auto plan = make_plan({facts});
+    if (!plan) stop(plan.error(), "");
+    return std::move(*plan);
+}
+
+/// The token has the node's name and addresses, and the cluster's state as it was then.
+Plan plan_of_join(Facts facts, const std::string& text) {
+    const wire::JoinToken token = wire::decode_token(text).value();
+    const AgreedMember& self = *token.cluster.member(token.member);
+    facts.name = self.name;
+    facts.cluster = token.cluster.name;
+    facts.id = 0;
+    facts.state = token.cluster;
+    Plan plan = plan_of(facts);
+    plan.token = wire::encode(token);
+    Keys& addresses = plan.nodes.front().addresses;
+    addresses.clear();
+    for (const PathAddress& own : self.addresses)
+        addresses[token.cluster.paths.at(own.path.value).name] = own.address;
+    adopt_choices(plan, wire::note_of_token(text));
+    if (is_appliance()) plan.answers = ask_appliance_network(addresses);
+    return plan;
+}
+
+}  // namespace
+
+Plan plan_for_this_node(const Session& session, Nodes& nodes) {
+    const std::string token = ask_token(session, nodes);
+    Facts facts = survey_this_node(session, nodes, /*has_token=*/!token.empty());
+    if (!token.empty()) return plan_of_join(std::move(facts), token);
+    if (!is_valid_name(facts.name))
+        facts.name = ask_user({"node", "Name of this node (lower case)"});
+    return plan_of(facts);
+}
+
+}  // namespace inquest::cli::setup
