@@ -21,9 +21,10 @@ std::string password_prompt(const FenceDevice& device) {
 }  // namespace
 
 void PasswordQuestions::ask_for(const FenceDevice& device) {
-    if (!asked_.insert(device.secrets).second ||
-        std::filesystem::exists(secrets_file(session_, device)))
+    if (std::filesystem::exists(secrets_file(session_, device)) ||
+        !asked_.insert(device.secrets).second)
         return;
+    if (asked_.size() == 1) tell("To fence the other nodes, this one needs their BMCs' passwords.");
     const PlannedNode& own = plan_.nodes.front();
     const std::string same = "as for " + own.name();
     const bool is_likely_same = own.gets_bmc() && device.secrets == common_secrets;

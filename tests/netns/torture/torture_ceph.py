@@ -10,6 +10,7 @@ import hypervisor
 import power
 import proxmox
 import wires
+from check import expect
 from lab_steps.setup import scripted
 from laboratory import Lab
 from shell import run

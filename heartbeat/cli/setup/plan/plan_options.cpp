@@ -274,7 +274,8 @@ std::string arming_gap(const Plan& plan) {
             return node.name() + " has no fence device";
     }
     if (member_count(plan) == 1) return "one node has no other to fail over to";
-    if (member_count(plan) == 2) return "two nodes need a witness (line 11)";
+    // A token does not know the nodes that were invited after it.
+    if (member_count(plan) == 2 && plan.token.empty()) return "two nodes need a witness (line 11)";
     if (has_one_switch(plan) && timing_of(plan).lease < switch_reboot_lease)
         return switch_reboot_harm;
     return "";

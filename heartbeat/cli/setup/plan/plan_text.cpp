@@ -213,7 +213,7 @@ std::string witness_text(const Plan& plan) {
                                                  ? ": in the cluster"
                                                  : ": has NOT joined"));
     }
-    if (phrases.empty() && member_count(plan) == 2)
+    if (phrases.empty() && member_count(plan) == 2 && plan.token.empty())
         phrases = {"NONE: if one of the two nodes fails, the other has no majority"};
     return phrases.empty() ? "" : topic_text(plan, Topic::witness, "Witness", {phrases});
 }

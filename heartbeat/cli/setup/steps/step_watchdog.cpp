@@ -51,7 +51,8 @@ bool is_untrusted_mux(const config::WatchdogConfig& chosen) {
 bool trusts_mux(const Session& session, const config::HostConfig& host) {
     if (watchdog::is_softdog(WatchdogKind::shared)) {
         tell(
-            "watchdog-mux feeds softdog, which can hang while the guests write on. So only a fence "
+            "Warning: watchdog-mux feeds softdog, which can hang while the guests write on. So "
+            "only a fence "
             "device or `inquest confirm-off` lets the VMs of this node fail over.");
         return false;
     }
