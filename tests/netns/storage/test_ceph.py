@@ -122,7 +122,7 @@ def test_the_page_by_hand(lab):
 def test_the_wizard_and_a_failover_on_proxmox(lab):
     start_guarded(lab, "n3", "vm1")
     for node in ("n1", "n2", "n3"):
-        screen = at_terminal(lab, node, {"Apply": "3", "in Ceph": "yes"})
+        screen = at_terminal(lab, node, {"Apply": "3", "in Ceph": "yes"}, otherwise=lambda text: "")
         expect("END=0" in screen, "the wizard ends well")
         expect(("Ceph's key on n3" in screen) == (node != "n3"), "it names the next node")
     await_ready(lab)
