@@ -23,7 +23,7 @@ struct Source {
         file,       ///< `path`
         block,      ///< `path`, a block device
         directory,  ///< `path`, shown to the guest as a file system
-        network,    ///< `protocol`, `name` and `hosts`
+        network,    ///< `protocol`, `name` and `hosts`; on Proxmox VE maybe a device's `path`
         volume,     ///< `name` in `pool` of libvirt
         nvme,       ///< `name`, a PCI address and a namespace: 0000:01:00.0/1
         vhostuser,  ///< `path`, the socket of another process

@@ -4,6 +4,7 @@
 #include "vmguard/domain/summary.hpp"
 
 #include <algorithm>
+#include <strings.h>
 
 namespace inquest::domain {
 namespace {
@@ -52,8 +53,12 @@ bool Identity::matches(std::uint64_t digest) const {
 }
 
 bool is_this_node(const std::string& host) {
+    const auto names = {"localhost",     "localhost.",   "localhost.localdomain",
+                        "ip6-localhost", "ip6-loopback", "0.0.0.0"};
+    const std::string name = host.substr(0, host.find_first_of(":/"));
+    const auto is_name = [&](const char* one) { return ::strcasecmp(one, name.c_str()) == 0; };
     return host.starts_with("/") || host.starts_with("127.") || host.starts_with("[::1]") ||
-           host == "::1" || host == "localhost" || host.starts_with("localhost:");
+           (host + ":").starts_with("::1:") || std::ranges::any_of(names, is_name);
 }
 
 /// Ceph, Gluster and iSCSI have many addresses for one image, so the address is no part of its

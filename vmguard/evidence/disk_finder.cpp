@@ -74,6 +74,16 @@ FoundDisk DiskFinder::disk(const Source& named) {
     if (is_path) return at_path(source.path);
     FoundDisk found{domain::text_of(named), domain::text_of(named), Reach::local};
     const domain::Identity identity = storage::identify(source);
+    if (!identity.is_known() && source.kind == Source::Kind::network) {
+        found.defect = {"Inquest cannot prove that " + found.name + " is shared",
+                        "give its storage a server address that all nodes reach, or move it"};
+        // A plugin's volume may have a device on some nodes only.
+        if (!source.path.empty()) {
+            FoundDisk device = at_path(source.path);
+            if (device.reach != Reach::absent) return device;
+            found.subject = device.subject;
+        }
+    }
     if (!identity.is_known()) return found;
     const bool node_chooses_servers =
         named.kind == Source::Kind::volume || (source.protocol == "rbd" && source.hosts.empty());

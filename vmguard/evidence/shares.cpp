@@ -1,5 +1,6 @@
 #include "vmguard/evidence/shares.hpp"
 
+#include "vmguard/domain/identity.hpp"
 #include "vmguard/storage/mount_table.hpp"
 
 #include <algorithm>
@@ -27,7 +28,7 @@ Mount mount_of(const fs::path& path, std::istream& mounts) {
 bool has_loopback_server(const Mount& mount) {
     const std::string options = "," + mount.options + ",";
     return options.find(",addr=127.") != std::string::npos ||
-           options.find(",addr=::1,") != std::string::npos;
+           options.find(",addr=::1,") != std::string::npos || domain::is_this_node(mount.source);
 }
 
 Kind kind_of(const Mount& mount) {
@@ -36,9 +37,9 @@ Kind kind_of(const Mount& mount) {
     if (mount.type == "gfs2" || mount.type == "ocfs2") return Kind::on_device;
     if (!mount.device.starts_with("0:") || std::ranges::count(local, mount.type) > 0)
         return Kind::local;
-    const bool is_named = mount.type == "ceph" || mount.type == "fuse.glusterfs" ||
-                          (mount.type.starts_with("nfs") && !has_loopback_server(mount));
-    return is_named ? Kind::named : Kind::nameless;
+    const bool is_named =
+        mount.type == "ceph" || mount.type == "fuse.glusterfs" || mount.type.starts_with("nfs");
+    return is_named && !has_loopback_server(mount) ? Kind::named : Kind::nameless;
 }
 
 }  // namespace

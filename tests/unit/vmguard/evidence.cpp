@@ -14,6 +14,7 @@
 #include <doctest/doctest.h>
 
 #include <algorithm>
+#include <set>
 #include <sstream>
 #include <sys/sysmacros.h>
 #include <thread>
@@ -144,7 +145,9 @@ Share share_at(const char* path) {
         "25 20 253:2 /vms /gfs rw - gfs2 /dev/mapper/san rw\n"
         "26 20 0:44 / /tank rw - zfs tank rw\n"
         "27 20 0:45 / /hidden/nfs rw - nfs4 nas:/old rw,addr=192.0.2.9\n"
-        "28 20 0:46 / /hidden rw - tmpfs tmpfs rw\n");
+        "28 20 0:46 / /hidden rw - tmpfs tmpfs rw\n"
+        "29 20 0:47 / /bricks rw - fuse.glusterfs localhost:gv0 rw\n"
+        "30 20 0:48 / /own-ceph rw - ceph 127.0.0.1:/ rw\n");
     return share_of(path, mounts);
 }
 
@@ -156,7 +159,8 @@ TEST_CASE("evidence: the mount table says what can identify a folder") {
     CHECK(share_at("/nfs").place == "/");
     CHECK(share_at("/nfs/images/101").place == "/images/101/");
     CHECK(share_at("/ceph/images").place == "/volumes/a/images/");
-    CHECK(share_at("/self/a").kind == Kind::nameless);
+    for (const char* path : {"/self/a", "/bricks/a", "/own-ceph/a"})
+        CHECK(share_at(path).kind == Kind::nameless);
     CHECK(share_at("/moose/a").source == "fuse.mfs:mfs#master:9421");
     CHECK(share_at("/gfs/a").kind == Kind::on_device);
     CHECK(share_at("/gfs/a").place == "/vms/a/");
@@ -230,7 +234,8 @@ TEST_CASE("evidence: ceph.conf speaks for a pool of libvirt only if it has one o
     };
     CHECK(names("[2001:db8::1]:6789") == Names{"1", "a", "2001:db8::1"});
     CHECK(names("b") == Names{"b"});
-    CHECK(names("localhost").empty());
+    for (const char* own : {"localhost", "localhost.localdomain:6790", "[::1]:6790", "[::1]"})
+        CHECK(names(own).empty());
 }
 
 TEST_CASE("evidence: a device without a name may have one by its parts, or by DRBD") {
@@ -334,28 +339,58 @@ TEST_CASE("evidence: a directory mapping has one subject, whatever its path on a
     CHECK(objection_to(second, on("n2", first)));
 }
 
-TEST_CASE("evidence: a storage plugin is not believed if each node asks itself") {
-    const auto places = [](const std::string& storage, const std::string& volume) {
-        proxmox::Survey cluster;
-        cluster.storages = proxmox::parse_sections(storage + "\n\tshared 1\n");
-        cluster.guests["200"] = {"n1", false, proxmox::parse_vm_file("scsi0: san:" + volume)};
-        return proxmox::assess(cluster, "200").places;
-    };
+std::set<proxmox::Place> places_on(const std::string& storage, const std::string& volume) {
+    proxmox::Survey cluster;
+    cluster.storages = proxmox::parse_sections(storage + "\n\tshared 1\n");
+    cluster.guests["200"] = {"n1", false, proxmox::parse_vm_file("scsi0: san:" + volume)};
+    return proxmox::assess(cluster, "200").places;
+}
+
+FoundDisk found_on(const std::string& storage, const std::string& volume) {
+    return proxmox::found_disks({}, places_on(storage, volume), {}, 10s).at(0);
+}
+
+TEST_CASE("evidence: a storage plugin passes by a common server or a unique volume name") {
     for (const char* storage :
-         {"drbd: san\n\tcontroller 192.0.2.1,192.0.2.2", "storpool: san",
-          "truenasplugin: san\n\tapi_host 192.0.2.1", "iscsi: san\n\tportal 127.0.0.1"})
-        CHECK(places(storage, "vm-200-disk-1").empty());
+         {"drbd: san\n\tcontroller 192.0.2.1,192.0.2.2", "truenasplugin: san\n\tapi_host nas",
+          "rbd: san", "rbd: san\n\tmonhost 192.0.2.1;192.0.2.2", "zfs: san\n\tportal 192.0.2.1",
+          "iscsi: san\n\tportal 192.0.2.1", "glusterfs: san\n\tpath /g\n\tserver 192.0.2.1"})
+        CHECK(places_on(storage, "vm-200-disk-1").empty());
+    CHECK(places_on("storpool: san", "vm-200-disk-0-sp-4.1.a3.raw").empty());
+    for (const char* lun : {"0.0.1.scsi-36001405a1b2c3d4", "0.0.1.dm-uuid-mpath-36001405a1b2c3d4"})
+        CHECK(places_on("iscsi: san\n\tportal 127.0.0.1", lun).empty());
+}
+
+TEST_CASE("evidence: any other volume of a plugin keeps its guest on its node") {
     for (const char* storage :
-         {"zfs: san\n\tportal 127.0.0.1", "iscsidirect: san\n\tportal ::1",
-          "purestorage: san\n\taddress https://192.0.2.1,https://localhost:8443"}) {
-        const auto own = places(storage, "vm-200-disk-1");
-        REQUIRE(own.size() == 1);
-        CHECK(lack_of_proof(proxmox::found_disks({}, own, {}, 10s).at(0)));
+         {"zfs: san\n\tportal 127.0.0.1", "iscsidirect: san\n\tportal ::1", "storpool: san",
+          "purestorage: san\n\taddress https://192.0.2.1,https://localhost:8443", "other: san",
+          "other: san\n\tverify_host 1", "other: san\n\tapi_url http://localhost/v1", "drbd: san",
+          "rbd: san\n\tmonhost 192.0.2.1;localhost.localdomain", "iscsi: san\n\tportal [::1]:3260",
+          "drbd: san\n\tcontroller localhost"}) {
+        CAPTURE(storage);
+        const FoundDisk volume = found_on(storage, "vm-200-disk-1");
+        CHECK(lack_of_proof(volume).value().what ==
+              "Inquest cannot prove that volume san:vm-200-disk-1 is shared");
+        CHECK_FALSE(objection_to(volume, on("n1", volume)));
+        CHECK(objection_to(volume, on("n2", volume)));
     }
+    CHECK(lack_of_proof(found_on("iscsi: san\n\tportal localhost", "0.0.1.scsi-1IET_00010001")));
+}
+
+TEST_CASE("evidence: LINSTOR and Gluster on localhost are known by their device or mount") {
     for (const char* storage : {"drbd: san", "drbd: san\n\tcontroller localhost"}) {
-        const auto replica = places(storage, "pm-1a2b3c4d_200");
-        REQUIRE(replica.size() == 1);
-        CHECK(replica.begin()->source.path == "/dev/drbd/by-res/pm-1a2b3c4d/0");
+        const FoundDisk unique = found_on(storage, "pm-1a2b3c4d_200");
+        CHECK(unique.subject == "/dev/drbd/by-res/pm-1a2b3c4d/0");
+        CHECK(unique.reach == Reach::absent);
+        CHECK(found_on(storage, "vm-200-disk-1").subject == "/dev/drbd/by-res/vm-200-disk-1/0");
+    }
+    for (const std::string servers :
+         {"", "server localhost", "server2 192.0.2.1", "server 192.0.2.1\n\tserver2 ::1"}) {
+        const auto image =
+            places_on("glusterfs: san\n\tpath /g\n\t" + servers, "100/base.raw/200/a.qcow2");
+        REQUIRE(image.size() == 1);
+        CHECK(image.begin()->source.path == "/g/images/200/a.qcow2");
     }
 }
 
@@ -372,10 +407,11 @@ TEST_CASE("evidence: a folder below a share that Proxmox VE mounts lies on that 
     cluster.self = "n1";
     cluster.storages = proxmox::parse_sections(
         "cephfs: fs\n\tpath /mnt/pve/fs\n\nnfs: far\n\tpath /mnt/pve/far\n\tnodes n2\n\n"
+        "nfs: own\n\tpath /own\n\tserver localhost\n\n"
         "dir: data\n\tpath /data\n\tshared 1\n\tis_mountpoint 1\n");
     for (const char* path : {"/mnt/pve/fs", "/mnt/pve/fs/media"})
         CHECK(proxmox::is_mounted_by_proxmox(cluster, path));
-    for (const char* path : {"", "/mnt/pve/fs2", "/mnt/pve/far/media", "/data/media"})
+    for (const char* path : {"", "/mnt/pve/fs2", "/mnt/pve/far/media", "/data/media", "/own/a"})
         CHECK_FALSE(proxmox::is_mounted_by_proxmox(cluster, path));
 }
 

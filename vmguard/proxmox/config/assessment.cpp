@@ -1,10 +1,10 @@
 #include "vmguard/proxmox/config/assessment.hpp"
 
 #include "vmguard/domain/extra_disks.hpp"
-#include "vmguard/domain/identity.hpp"
 #include "vmguard/domain/raw_arguments.hpp"
 #include "vmguard/proxmox/config/needs.hpp"
 #include "vmguard/proxmox/config/protection.hpp"
+#include "vmguard/proxmox/config/served_volumes.hpp"
 
 #include <algorithm>
 #include <optional>
@@ -99,55 +99,16 @@ domain::Disk host_disk(const std::string& drive, const Keys& options, const Keys
     return disk;
 }
 
-/// The server that each node would find on itself; empty: the storage names none. Plugins choose
-/// their own keys, whose values may be lists or URLs.
-std::string loopback_server(const Keys& storage) {
-    const auto endings = {"address", "controller", "host", "portal", "portals", "server"};
-    for (const auto& setting : storage) {
-        const auto ends_key = [&](const char* ending) { return setting.first.ends_with(ending); };
-        if (std::ranges::none_of(endings, ends_key)) continue;
-        std::string list = setting.second;
-        std::ranges::replace(list, ',', ' ');
-        std::istringstream hosts(list);
-        for (std::string host; hosts >> host;) {
-            if (const std::size_t slashes = host.find("//"); slashes != std::string::npos)
-                host.erase(0, slashes + 2);
-            if (domain::is_this_node(host)) return host;
-        }
-    }
-    return "";
-}
-
-/// As get_dev_path in LINSTORPlugin.pm. A resource `pm-1a2b3c4d` has `_ID` after it in Proxmox VE.
-Source linstor_device(const std::string& volume) {
-    const std::string resource =
-        volume.starts_with("pm-") ? volume.substr(0, volume.find('_')) : volume;
-    return {.kind = Source::Kind::block, .path = "/dev/drbd/by-res/" + resource + "/0"};
-}
-
-/// A plugin shows a volume only once it is activated, so its server must be the same for all nodes.
-/// LINSTOR's default is `localhost`, but its replicas are always there, and DRBD names their peers.
-void add_served_place(const Keys& storage, const std::string& volume, Assessment& vm) {
-    const std::string type = value_of(storage, "type"), server = loopback_server(storage);
-    // The name of an `iscsi` volume has the LUN's WWID. Gluster's servers form one pool.
-    if (type == "rbd" || type == "iscsi" || type == "glusterfs") return;
-    if (type == "drbd" && (!server.empty() || !storage.contains("controller")))
-        vm.places.insert({.source = linstor_device(volume)});
-    else if (!server.empty())
-        vm.places.insert({.source = {.kind = Source::Kind::network,
-                                     .protocol = type,
-                                     .name = volume + " at " + server}});
-}
-
-void add_place(const Keys& storage, const std::string& volume, Assessment& vm) {
+void add_place(const Keys& storage, const std::string& name, const std::string& volume,
+               Assessment& vm) {
     const Source source = host_source(storage, volume);
     if (!is_shared_storage(storage)) return;
     if (storage.contains("vgname"))
         vm.places.insert({.volume_group = storage.at("vgname")});
     else if (!source.path.empty())
         vm.places.insert({.source = source});
-    else
-        add_served_place(storage, volume, vm);
+    else if (const auto served = source_to_prove(storage, name, volume))
+        vm.places.insert({.source = *served});
 }
 
 void add_local_resource(const std::string& name, Assessment& vm) {
@@ -186,7 +147,7 @@ void add_drive(const Survey& cluster, const std::string& drive, const Keys& opti
         (type == "dir" || type == "nfs" || type == "cifs"))
         vm.image_files.emplace(name, on_host);
     if (is_path) vm.places.insert({.source = {.kind = Source::Kind::block, .path = file}});
-    if (!is_path) add_place(storage, file.substr(file.find(':') + 1), vm);
+    if (!is_path) add_place(storage, name, file.substr(file.find(':') + 1), vm);
     if (is_on(options, "ro")) {
         if (is_path) vm.host_paths.push_back(file);
         return;
@@ -277,7 +238,7 @@ void add_volume(const Survey& cluster, const std::string& key, const Keys& optio
         container.ties.push_back(
             {key + " (" + full + ") is not on shared storage" + replication_note(storage),
              "move it with `pct move-volume`"});
-    if (!volume.starts_with("iso/")) add_place(storage, volume, container);
+    if (!volume.starts_with("iso/")) add_place(storage, name, volume, container);
     if (is_on(options, "ro") || volume.starts_with("iso/")) return;
     const Source source = source_on(storage, name, volume);
     container.summary.disks.push_back({.target = key, .cache = "none", .source = source});
@@ -442,7 +403,8 @@ bool is_mounted_by_proxmox(const Survey& cluster, const std::string& path) {
     return std::ranges::any_of(cluster.storages, [&](const auto& one) {
         const std::string type = value_of(one.second, "type"), mount = mount_point(one.second);
         return (type == "nfs" || type == "cifs" || type == "cephfs") && !mount.empty() &&
-               (path + "/").starts_with(mount + "/") && !storage_denial(cluster, one.first);
+               (path + "/").starts_with(mount + "/") && !storage_denial(cluster, one.first) &&
+               !has_loopback_server(one.second);
     });
 }
 

@@ -57,7 +57,7 @@ bool is_cached(const domain::Disk& disk);
 
 /// The folder that must be mounted for this storage; empty: none.
 std::string mount_point(const Keys& storage);
-/// True if the path lies on a share that this node mounts from the server that storage.cfg names.
+/// True if the path lies on a share that this node mounts from the same server as all others.
 bool is_mounted_by_proxmox(const Survey& cluster, const std::string& path);
 
 domain::Defect ha_conflict(const Survey& cluster, const std::string& id);
