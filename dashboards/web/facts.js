@@ -1,34 +1,35 @@
 // What holds for the whole cluster, and how long this node may go on alone.
 import { attribute, element, keep, rebuild } from './elements.js';
+import { tone_of } from './marks.js';
 import { length, plural } from './phrases.js';
 
-function votes(status) {
-    const text = status.voters
-        ? `${status.votes_together} of ${status.voters} together, ` +
-          `${status.votes_needed} needed`
-        : status.quorate
-          ? 'enough'
-          : 'too few';
-    return { name: 'Votes', tone: status.quorate ? 'good' : 'bad', text };
+const lease_codes = /^(no-lease|no-quorum|node-condemned|node-removed)$/;
+const dog_codes = /^watchdog-(not-fed|not-open|no-holder)$/;
+
+/// The list of findings decides the colour of a fact. It begins with its worst item.
+function tone({ status, items }, codes) {
+    const found = items
+        .filter((item) => !item.mute)
+        .flatMap((item) => [item, ...item.effects])
+        .find((one) => one.node === status.node && codes.test(one.code));
+    return tone_of(found?.severity ?? 'ok');
+}
+
+function votes({ voters, votes_together, votes_needed, quorate }) {
+    if (!voters) return quorate ? 'enough' : 'too few';
+    return `${votes_together} of ${voters} together, ${votes_needed} needed`;
 }
 
 function lease(status) {
     const left_ms = status.lease_remaining_ms ?? 0;
     const full_ms = status.lease.length_ms;
     const left = length(Math.round(left_ms / 1000) * 1000);
-    return {
-        name: `Lease of ${status.node}`,
-        tone: left_ms > 0 ? 'good' : 'bad',
-        text: left_ms > 0 ? `${left}${full_ms ? ` of ${length(full_ms)}` : ''} left` : 'none',
-    };
+    return left_ms > 0 ? `${left}${full_ms ? ` of ${length(full_ms)}` : ''} left` : 'none';
 }
 
-function watchdog({ watchdog: dog }) {
-    if (!dog) return null;
-    if (!dog.open) return { name: 'Watchdog', tone: 'good', text: dog.trouble || 'not in use' };
-    return dog.fed
-        ? { name: 'Watchdog', tone: 'good', text: 'fed' }
-        : { name: 'Watchdog', tone: 'bad', text: 'not fed: this machine will be reset' };
+function watchdog({ open, fed, trouble }) {
+    if (!open) return trouble || 'not in use';
+    return fed ? 'fed' : 'not fed';
 }
 
 function last_day(incidents, now) {
@@ -36,15 +37,13 @@ function last_day(incidents, now) {
     return { name: 'Last 24 hours', text: count > 0 ? plural(count, 'incident') : 'no incident' };
 }
 
-export function show_facts(list, status, incidents) {
+export function show_facts(list, view, incidents) {
+    const { status } = view;
     const facts = [
-        votes(status),
-        {
-            name: 'Coordinator',
-            text: status.coordinator ?? 'none',
-        },
-        lease(status),
-        watchdog(status),
+        { name: 'Votes', text: votes(status), codes: /^no-quorum$/ },
+        { name: 'Coordinator', text: status.coordinator ?? 'none' },
+        { name: `Lease of ${status.node}`, text: lease(status), codes: lease_codes },
+        status.watchdog && { name: 'Watchdog', text: watchdog(status.watchdog), codes: dog_codes },
         incidents && last_day(incidents, Date.parse(status.time)),
     ].filter(Boolean);
     const make = () => element('div', {}, element('dt', {}), element('dd', {}));
@@ -57,7 +56,7 @@ export function show_facts(list, status, incidents) {
             const [term, value] = item.children;
             rebuild(term, fact.name, () => fact.name);
             rebuild(value, fact.text, () => fact.text);
-            attribute(item, 'data-tone', fact.tone);
+            attribute(item, 'data-tone', fact.codes && tone(view, fact.codes));
         },
     );
 }

@@ -63,6 +63,7 @@ function show_first_screen() {
     show_silence();
     document.title = `${headline(list)} – ${known.status?.cluster ?? 'Inquest'}`;
     if (!view) return;
+    show_facts(by_id('facts'), view, week.incidents);
     show_tiles(view);
     show_selection(by_id('selection'), view);
     for (const observer of observers) observer(view);
@@ -88,7 +89,6 @@ function show_status() {
     say(by_id('version'), `Inquest ${status.version}`);
     const longest = Math.max(...status.matrix.members.map((name) => name.length));
     by_id('network').style.setProperty('--longest', longest);
-    show_facts(by_id('facts'), status, week.incidents);
     matrix.show(status);
     show_forecast(by_id('outlook'), whole_guests(known.vms, status));
 }
