@@ -81,21 +81,6 @@ void check_lacp(const Link& bond, const std::vector<const Link*>& legs, Findings
              .is_slow_lacp = true});
 }
 
-void check_legs(const Table& table, const Link& bond, const std::vector<const Link*>& legs,
-                Findings& found) {
-    if (legs.size() < 2)
-        found.push_back({bond.name, legs.empty() ? "it has no leg" : "it has only one leg",
-                         "give it a second one, on another card and another switch"});
-    for (const Link* leg : legs) {
-        const std::string trouble = trouble_of(bond, *leg);
-        if (trouble.empty()) continue;
-        found.push_back({bond.name,
-                         fmt::format("{}: {}; {}", leg->name, trouble, runs_on(table, bond)),
-                         "fix that leg before another one fails"});
-        found.back().is_leg_down = true;
-    }
-}
-
 std::string one_card(const Link& a, const Link& b) {
     if (a.card.empty() || a.card != b.card) return {};
     return fmt::format("{} and {} are ports of one card ({})", a.name, b.name, a.card);
@@ -216,7 +201,9 @@ std::vector<Finding> findings_of_bond(const Table& table, const Link& bond) {
         found.push_back({bond.name,
                          "link monitoring is off (miimon 0): it keeps sending on a dead leg",
                          fmt::format("`ip link set {} type bond miimon 100`", bond.name)});
-    check_legs(table, bond, legs, found);
+    if (legs.size() < 2)
+        found.push_back({bond.name, legs.empty() ? "it has no leg" : "it has only one leg",
+                         "give it a second one, on another card and another switch"});
     check_lacp(bond, legs, found);
     check_cards(bond, legs, found);
     return found;

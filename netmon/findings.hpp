@@ -17,10 +17,12 @@ namespace inquest::netmon {
 struct Finding {
     std::string name;  ///< what it is about: "bond0"
     std::string what;
-    std::string remedy;        ///< empty: the finding only describes
-    bool joins_paths = false;  ///< one fault would take two paths
-    bool is_leg_down = false;
+    std::string remedy;         ///< empty: it only describes, or `is_path_down`
+    bool joins_paths = false;   ///< one fault would take two paths
+    bool is_path_down = false;  ///< a fault whose remedy the health list gives
     bool is_slow_lacp = false;
+
+    bool is_fault() const { return is_path_down || !remedy.empty(); }
 };
 
 /// A path and the link that bears it. A routed path has one of these for each of its links.

@@ -119,23 +119,21 @@ const PathOnLink* path_named(std::span<const PathOnLink> paths, const std::strin
 
 struct Complaint {
     std::string what;
-    std::string remedy;
+    std::string remedy{};
     bool joins_paths = false;
+    bool is_path_down = false;
 
     auto operator<=>(const Complaint&) const = default;
 };
 
 Complaint about_routed(const Table& table, const Way& way) {
     const Link* const by = table.link(way.by);
-    if (by == nullptr)
-        return {"there is no route to", "check that node, `ip route` and the routing daemon"};
-    const std::string fault = route_fault(table, way);
+    if (by == nullptr) return {.what = "there is no route to", .is_path_down = true};
+    std::string fault = route_fault(table, way);
     // With a link of a mesh down, the subnet's route over another link matches.
-    if (fault.empty() && way.answer == Answer::none)
-        return {fmt::format("no neighbour answers on {}, on the way to", by->name),
-                "check that node, the link to it, and `ip route`"};
-    if (fault.empty()) return {fmt::format("routed by {} to", by->name), ""};
-    return {fault + ", on the way to", "check that link, and the node at its other end"};
+    if (fault.empty() && way.answer == Answer::none) fault = "no neighbour answers on " + by->name;
+    if (fault.empty()) return {fmt::format("routed by {} to", by->name)};
+    return {.what = fault + ", on the way to", .is_path_down = true};
 }
 
 Complaint complaint_about(const Table& table, const Link& own, const Way& way) {
@@ -238,7 +236,7 @@ std::vector<Finding> findings_of_ways(const Table& table, std::span<const PathOn
     std::vector<Finding> found;
     for (const auto& [about, names] : peers)
         found.push_back({about.first, fmt::format("{} {}", about.second.what, listed(names)),
-                         about.second.remedy, about.second.joins_paths});
+                         about.second.remedy, about.second.joins_paths, about.second.is_path_down});
     for (const PathOnLink& path : paths) {
         const auto way = std::ranges::find(
             ways, path.path, [](const Way& one) { return one.destination.path_name; });

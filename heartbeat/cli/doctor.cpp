@@ -28,7 +28,6 @@
 #include "heartbeat/health/checks.hpp"
 #include "heartbeat/health/host/asking.hpp"
 #include "heartbeat/health/host/machine.hpp"
-#include "heartbeat/watchdog/trust.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -80,7 +79,8 @@ void add_subnet_managers(const api::Paths& paths, api::Checks& checks) {
 void advise_reboot_for_trust(api::Checks& checks) {
     for (api::Check& check : checks) {
         if (check.name == "watchdog" && check.state == api::Check::warning)
-            check.remedy = watchdog::reboot_for_trust;
+            check.remedy =
+                "reboot the node in maintenance mode: its watchdog is trusted from the next boot";
     }
 }
 

@@ -118,8 +118,7 @@ api::Check finding(const domain::BackEnd& back_end, const wire::VmFault& fault,
             return host_warning(fmt::format("{} cannot start here: {}", vms, about), fault.remedy,
                                 "vm-no-failover");
         case What::unfit: return host_warning(vms + ": " + about, fault.remedy);
-        case What::uncovered:
-            return host_warning(vms + ": " + about, fault.remedy, "storage-uncovered");
+        case What::uncovered: return host_warning(vms + ": " + about, "", "storage-uncovered");
         case What::full_pool:
             return host_warning(vms + ": " + about, fault.remedy, "vm-storage-full");
         case What::other_disk:

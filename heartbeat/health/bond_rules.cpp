@@ -1,4 +1,4 @@
-// The faults of a bond that inquestd has not mended. Each hides the paths that it takes down.
+// The faults of a bond and of its legs.
 #include "heartbeat/health/rules.hpp"
 
 #include <set>
@@ -11,7 +11,17 @@ void check_bonds(const Replies& replies, Raised& raise) {
     std::set<std::string> named;
     for (const api::Path& path : replies.paths.paths) {
         const auto& bond = path.local.bond;
-        if (!bond || !bond->trouble || !named.insert(bond->name).second) continue;
+        if (!bond || !named.insert(bond->name).second) continue;
+        for (const api::BondLeg& leg : bond->legs) {
+            if (leg.good) continue;
+            raise("leg-down", {.subject = leg.name,
+                               .node = self,
+                               .what = "the bond leg " + leg.name + " is down",
+                               .cause = leg.reason + ", on " + self,
+                               .remedy = "Check its cable and its switch port."});
+            raise.show_last(bond->name).what = leg.name + ": " + leg.reason;
+        }
+        if (!bond->trouble) continue;
         const Finding finding{.subject = bond->name,
                               .node = self,
                               .cause = "on " + self + ", " + bond->trouble->what,

@@ -83,6 +83,10 @@ api::Checks judged_checks(api::Checks probes, const api::Status& status,
     const api::Health& list = assessment.list;
     for (api::Check& check : checks) {
         if (!check.is_fault() || is_probe_fault(check)) continue;
+        // The list may lack these, for example without a daemon.
+        if (check.code == "upgrade-unfinished") check.remedy = upgrade_remedy;
+        if (check.code == "quorum-no-reserve") check.remedy = votes_remedy;
+        if (check.code == "storage-uncovered") check.remedy = cover_remedy(check.subject);
         for (const auto* items : {&list.findings, &list.advice, &list.muted}) {
             for (const api::Item& item : *items) take_remedy(check, item, list.node);
         }

@@ -21,6 +21,9 @@ bool is_probe_fault(const api::Check& check);
 /// a row, and the replies do not say which those are.
 std::vector<api::Finding> devices_saying_off(const api::Status& status);
 
+/// That of `power-cut-no-failover`. The warnings before the arming need it too.
+std::string power_cut_remedy(const std::string& nodes);
+
 /// The rows of the probes, then those of the rules. A row that follows from a missing node or a
 /// dead path names that item as its remedy.
 api::Checks judged_checks(api::Checks probes, const api::Status& status,

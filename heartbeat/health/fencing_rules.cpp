@@ -111,30 +111,38 @@ void check_levels(const Replies& replies, const api::Fenceable& one, Raised& rai
     std::string why = why_unfenced(replies, node, api::ForecastFault::hang);
     if (why.empty() && one.state == FenceReadiness::unfenceable)
         why = "none of its fencing levels would work";
-    if (!why.empty())
+    if (!why.empty()) {
         raise.on(node, "node-unfenceable",
                  {.what = node + " cannot be fenced",
                   .cause = why + (failures.empty() ? "" : "; " + failures),
                   .remedy = failures.empty() ? "Run `inquest setup` on " + node +
                                                    ", and give it a BMC or a trusted watchdog."
                                              : repair_remedy(node)});
-    else if (one.state == FenceReadiness::later && failures.empty())
+        // A device that fails has its own row, and so has a watchdog that is not open.
+        const api::Room* room = find_room(replies.vms, node);
+        if (one.state == FenceReadiness::unplanned && room != nullptr && room->enforces)
+            raise.show_last("failover of " + node);
+    } else if (one.state == FenceReadiness::later && failures.empty()) {
         raise.on(node, "fence-device-failed",
                  {.what = "the first fence level of " + node + " would fail",
                   .cause = "it counts on a device or a watchdog that proves nothing now",
                   .remedy = "See `inquest fence status`."});
+    }
     why = why_unfenced(replies, node, api::ForecastFault::power_and_bmc);
     if (!why.empty())
         raise.on(node, "power-cut-no-failover",
                  {.what = "a power cut of " + node + " would leave its VMs down",
                   .cause = "then " + why,
-                  .remedy =
-                      "Run `inquest setup` on " + node +
-                      ", and choose the board's watchdog. Or add a storage cut or a power strip to "
-                      "its fencing levels."});
+                  .remedy = power_cut_remedy(node)});
 }
 
 }  // namespace
+
+std::string power_cut_remedy(const std::string& nodes) {
+    return "Run `inquest setup` on " + nodes +
+           ", choose the board's watchdog, and reboot in maintenance mode. Or add a storage cut or "
+           "a power strip to the fencing levels.";
+}
 
 std::vector<Finding> devices_saying_off(const api::Status& status) {
     std::set<std::pair<std::string, std::string>> off;

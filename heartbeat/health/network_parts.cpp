@@ -155,6 +155,8 @@ void name_network_parts(const Replies& replies, std::vector<Dated>& all) {
         if (path != nullptr && finding.node.empty() && one.place.suspects.empty())
             one.place.fate = path->fate;
         if (finding.remedy.empty()) word_part(finding, one.place);
+        if (has_code(finding, "path-down") && path != nullptr && path->local.routed)
+            finding.remedy += " Also check `ip route` and the routing daemon.";
     }
 }
 

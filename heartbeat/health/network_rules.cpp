@@ -1,4 +1,4 @@
-// The faults of paths, links and bonds. The findings of several nodes on one path become one item.
+// The faults of paths and links. The findings of several nodes on one path become one item.
 // Where a rule gives no remedy, network_parts.hpp adds it, with the port or switch to check.
 #include "heartbeat/core/settings/text_format.hpp"
 #include "heartbeat/health/rules.hpp"
@@ -25,20 +25,14 @@ std::string blamed_end(const api::Status& status, const std::string& path,
 }
 
 void check_local_end(const std::string& self, const api::Path& path, Raised& raise) {
-    if (!path.local.good && !path.peers.empty())
-        raise("link-down", {.subject = path.name,
-                            .node = self,
-                            .what = "a link of " + path.name + " is down",
-                            .cause = path.local.reason + ", on " + self,
-                            .remedy = "Check that device and its cable."});
-    for (const api::BondLeg& leg : path.local.bond.value_or(api::Bond{}).legs) {
-        if (!leg.good)
-            raise("leg-down", {.subject = leg.name,
-                               .node = self,
-                               .what = "the bond leg " + leg.name + " is down",
-                               .cause = leg.reason + ", on " + self,
-                               .remedy = "Check its cable and its switch port."});
-    }
+    if (path.local.good) return;
+    raise("link-down", {.subject = path.name,
+                        .node = self,
+                        .what = "a link of " + path.name + " is down",
+                        .cause = path.local.reason + ", on " + self,
+                        .remedy = "Check that device, its cable and its address."});
+    raise.show_last("path " + path.name).what = path.local.reason;
+    if (path.peers.empty()) raise.all.pop_back();
 }
 
 bool is_heard_on_any_path(const api::Peer& peer) {

@@ -10,6 +10,8 @@
 namespace inquest::health {
 namespace {
 
+using wire::HostError;
+
 bool is_lost(const api::Peer& peer) {
     return peer.verdict == Verdict::lost || peer.verdict == Verdict::hung ||
            peer.verdict == Verdict::held;
@@ -183,12 +185,34 @@ void check_peer(const Replies& replies, const api::Peer& peer, Raised& raise) {
     }
 }
 
-void check_room(const api::Room& room, const api::Status& status, Raised& raise) {
-    using wire::HostError;
+Finding unready_room(const api::Room& room) {
     const std::string& name = room.node;
-    const std::string what = name + " takes no VMs";
     const bool has_no_guard =
         room.error == HostError::no_guard || room.error == HostError::silent_guard;
+    return finding_of(
+        "node-takes-no-vms",
+        {.subject = name,
+         .node = name,
+         .what = name + " takes no VMs",
+         .cause = room.trouble,
+         .remedy = has_no_guard ? "Run `systemctl restart inquest-guardd` on " + name + "."
+                                : "If this lasts, correct that on " + name +
+                                      "; `inquest doctor` there has more."});
+}
+
+/// `doctor` shows the hook also while no VM is guarded, because `vm guard` needs it.
+void show_own_room(const api::Room& room, bool needs_guard, Raised& raise) {
+    if (room.error == HostError::failed_hook)
+        raise.show("hook", unready_room(room)).state = api::Check::failed;
+    else if (room.error == HostError::untested_hook)
+        raise.show("hook", unready_room(room));
+    else if (needs_guard && !room.ready)
+        raise.show_last("guard");
+}
+
+void check_room(const api::Room& room, const api::Status& status, Raised& raise) {
+    const std::string& name = room.node;
+    const std::string what = name + " takes no VMs";
     const api::Peer* peer = find_peer(status, name);
     // For an absent node it only keeps the onset, which links the effects of a reboot to their
     // cause.
@@ -204,21 +228,12 @@ void check_room(const api::Room& room, const api::Status& status, Raised& raise)
                   .cause = room.trouble,
                   .remedy = "Wait until it is back."});
     else if (!room.ready)
-        raise.on(name, "node-takes-no-vms",
-                 {.what = what,
-                  .cause = room.trouble,
-                  .remedy = has_no_guard ? "Run `systemctl restart inquest-guardd` on " + name + "."
-                                         : "If this lasts, correct that on " + name +
-                                               "; `inquest doctor` there has more."});
+        raise.all.push_back(unready_room(room));
     else if (status.armed && !room.enforces)
         raise.on(name, "node-takes-no-vms",
                  {.what = what,
                   .cause = "it has no open watchdog",
                   .remedy = "Choose one with `inquest setup` on " + name + "."});
-    // The probe of the hook has its own row.
-    if (name == status.node && !room.ready && room.error != HostError::untested_hook &&
-        room.error != HostError::failed_hook)
-        raise.show_last("guard");
 }
 
 Finding key_in_token(const api::Status& status) {
@@ -242,7 +257,9 @@ void check_nodes(const Replies& replies, Raised& raise) {
     check_member(status, status.node, status, status.trouble, true, raise);
     for (const api::Peer& peer : status.peers) check_peer(replies, peer, raise);
     for (const api::Room& room : replies.vms.rooms) {
-        if (room.role != Role::witness && !status.vms.empty()) check_room(room, status, raise);
+        const bool needs_guard = room.role != Role::witness && !status.vms.empty();
+        if (needs_guard) check_room(room, status, raise);
+        if (room.node == status.node) show_own_room(room, needs_guard, raise);
     }
     for (const api::HostReport& report : replies.findings.peers) {
         if (report.silent)
@@ -257,7 +274,7 @@ void check_nodes(const Replies& replies, Raised& raise) {
             "upgrade-unfinished",
             {.what = "the upgrade is not finished",
              .cause = "some node runs an older release, and this list lacks that node's own faults",
-             .remedy = "Run `inquest upgrade --all`."});
+             .remedy = upgrade_remedy});
 }
 
 }  // namespace inquest::health

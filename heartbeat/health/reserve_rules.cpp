@@ -29,9 +29,7 @@ void check_votes(const api::Status& status, Raised& raise) {
            .what = "the quorum has no reserve",
            .cause = fmt::format("it needs {} of {} votes and has {}, so no VM would fail over",
                                 status.votes_needed, status.voters, present),
-           .remedy = missing.empty()
-                         ? "Add a node or a witness with `inquest setup`, until three vote."
-                         : "Bring " + missing.front() + " back.",
+           .remedy = missing.empty() ? votes_remedy : "Bring " + missing.front() + " back.",
            .severity = status.armed ? Severity::warning : Severity::advice});
 }
 
@@ -130,24 +128,27 @@ void check_cover(const Replies& replies, Raised& raise) {
     }
     for (const auto& [storage, vms] : vms_by_storage) {
         const std::string names = vm_listing(replies.status, vms);
-        const std::string add = "If the device really cuts a node off from that storage, add \"" +
-                                storage +
-                                "\" to its `covers`, and run `inquest config push`; a false entry "
-                                "would let a VM run twice. Or move";
         raise("storage-uncovered",
               {.subject = storage.empty() ? "unnamed" : storage,
                .what = fmt::format("the storage cut does not cover {} of {}",
                                    storage.empty() ? "a disk or folder" : storage, names),
                .cause = "a failover has to wait for a power-off or a watchdog" +
                         (std::ranges::any_of(vms, waits) ? lease : ""),
-               .remedy = (storage.empty() ? "Move" : add) +
-                         " the disks to a storage that is covered. If the wait is acceptable, mute "
-                         "this item.",
+               .remedy = cover_remedy(storage),
                .vms = vms});
     }
 }
 
 }  // namespace
+
+std::string cover_remedy(const std::string& storage) {
+    const std::string add = "If the device really cuts a node off from that storage, add \"" +
+                            storage +
+                            "\" to its `covers`, and run `inquest config push`; a false entry "
+                            "would let a VM run twice. Or move";
+    return (storage.empty() ? "Move" : add) +
+           " the disks to a storage that is covered. If the wait is acceptable, mute this item.";
+}
 
 void check_reserves(const Replies& replies, Raised& raise) {
     const api::Status& status = replies.status;

@@ -48,6 +48,14 @@ void describe_failover(const Replies& replies, const api::Peer& peer, Finding& f
 /// counts only if the path carries nothing at all.
 std::vector<std::string> silent_peers(const api::Status& status, const std::string& path);
 
+// A probe of `doctor` adds facts to these faults, and its row gets the same remedy.
+inline constexpr const char* upgrade_remedy =
+    "Run `inquest upgrade --all`, or remove a node that is lost for good.";
+inline constexpr const char* votes_remedy =
+    "Add a node or a witness with `inquest setup`, until three vote.";
+/// `storage` is empty if it has no name.
+std::string cover_remedy(const std::string& storage);
+
 /// Null if the forecast lacks it.
 const api::Outage* forecast_of(const api::Vms& vms, const std::string& node,
                                api::ForecastFault fault);

@@ -39,8 +39,4 @@ WatchdogKind expected_kind(const config::WatchdogConfig& watchdog);
 Trusted expected_trust(const config::WatchdogConfig& watchdog,
                        const std::filesystem::path& root = "/");
 
-/// The remedy for a watchdog that was opened before node.toml had `trusted_because`.
-inline constexpr const char* reboot_for_trust =
-    "reboot the node in maintenance mode: its watchdog is trusted from the next boot";
-
 }  // namespace inquest::watchdog

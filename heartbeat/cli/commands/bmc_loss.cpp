@@ -2,6 +2,7 @@
 
 #include "heartbeat/core/settings/fence_agents.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
+#include "heartbeat/health/checks.hpp"
 #include "heartbeat/watchdog/trust.hpp"
 
 #include <algorithm>
@@ -42,15 +43,14 @@ std::optional<Trusted> own_trust(const config::HostConfig& host, const api::Stat
     return committed || !host.watchdog ? committed : watchdog::expected_trust(*host.watchdog);
 }
 
-api::Check stay_down(const std::vector<std::string>& nodes, const std::string& cause,
-                     const std::string& remedy) {
+api::Check stay_down(const std::vector<std::string>& nodes, const std::string& cause) {
     return {
         "power cut", api::Check::warning,
         "if " + join(nodes, " or ") +
             " loses power together with its BMC, its VMs stay down until `inquest confirm-off`, "
             "because " +
             cause,
-        remedy, "power-cut-no-failover"};
+        health::power_cut_remedy(listing(nodes)), "power-cut-no-failover"};
 }
 
 }  // namespace
@@ -88,17 +88,10 @@ api::Checks bmc_loss_warnings(const config::HostConfig& host, const api::Status&
     if (is_trusted_after_reboot(host, status) &&
         std::erase(untrusted, host.member(host.self).name) > 0)
         warnings.push_back(stay_down({host.member(host.self).name},
-                                     "its watchdog is not trusted yet",
-                                     watchdog::reboot_for_trust));
-    if (!untrusted.empty())
-        warnings.push_back(
-            stay_down(untrusted, "its watchdog is not trusted",
-                      "choose the board's watchdog with `inquest setup` and a reboot, or add a "
-                      "switched power strip as a level"));
+                                     "its watchdog is trusted only from the next boot"));
+    if (!untrusted.empty()) warnings.push_back(stay_down(untrusted, "its watchdog is not trusted"));
     if (!without_level.empty())
-        warnings.push_back(stay_down(
-            without_level, "no fencing level works without the BMC",
-            "add a switched power strip, or the level `self` if no VM has `keep-running`"));
+        warnings.push_back(stay_down(without_level, "no fencing level works without the BMC"));
     return warnings;
 }
 

@@ -62,11 +62,8 @@ api::Check unreached_peer_check(const Json& peer, bool is_managed) {
                           "allow one: see docs/reference/placement.md"};
     for (const Json& failed : list_of(peer, "failed_paths")) {
         if (!flag_of(failed, "is_down")) continue;
-        const std::string path = text_of(failed, "path");
-        return api::Check{
-            migration_check_name, api::Check::warning, what,
-            "repair " + path + ", which migrations to " + node + " use: see `inquest paths`"}
-            .coded("path-down", path);
+        return api::Check{migration_check_name, api::Check::warning, what}.coded(
+            "path-down", text_of(failed, "path"));
     }
     return api::Check{migration_check_name, api::Check::warning, what,
                       "run `inquest setup` on " + node + ", and allow TCP port 16514"};

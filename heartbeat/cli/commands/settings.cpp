@@ -71,7 +71,7 @@ void warn_of_bmc_loss(const Command& command) {
         status = ask<api::Status>(command);
     if (!status) return;
     for (const api::Check& one : bmc_loss_warnings(*host, *status))
-        say(paragraph("warning: ", one.what + "; " + one.remedy, screen_here().width));
+        say(paragraph("warning: ", one.what + ". " + one.remedy, screen_here().width));
 }
 
 /// A node that could run VMs opens its watchdog a moment after the arming, if it has one. The nodes

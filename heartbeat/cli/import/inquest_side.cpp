@@ -78,7 +78,7 @@ Words fencing_warnings(const Command& command) {
     if (!host || !status) return {};
     Words warnings;
     for (const api::Check& one : bmc_loss_warnings(*host, *status))
-        warnings.push_back(one.what + "; " + one.remedy);
+        warnings.push_back(one.what + ". " + one.remedy);
     return warnings;
 }
 

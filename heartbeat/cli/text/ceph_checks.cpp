@@ -135,14 +135,14 @@ api::Checks ceph_checks(const ceph::Cluster& ceph, const FenceDevice* device,
         if (!is_covered && !has_guarded_disk(state, pool)) continue;
         is_used = true;
         check_pool(ceph, pool, checks);
-        if (!is_covered)
-            checks.push_back(
-                api::Check{"pool " + pool.name, api::Check::warning,
-                           "no fence device covers it, so Ceph fencing cannot fail over its VMs",
-                           device == nullptr
-                               ? "run `inquest setup`; failovers then also take half a minute less"
-                               : "add \"rbd:" + pool.name + "\" to the `covers` of " + device->name}
-                    .coded(device == nullptr ? "" : "storage-uncovered"));
+        if (is_covered) continue;
+        api::Check row{"pool " + pool.name, api::Check::warning,
+                       "no fence device covers it, so Ceph fencing cannot fail over its VMs"};
+        if (device == nullptr)
+            row.remedy = "run `inquest setup`; failovers then also take half a minute less";
+        checks.push_back(device == nullptr
+                             ? row
+                             : std::move(row).coded("storage-uncovered", "rbd:" + pool.name));
     }
     if (device == nullptr && !is_used) return {};
     if (const auto cut = in_both(ceph.own, ceph.blocked); !cut.empty())

@@ -6,7 +6,7 @@
 
 namespace inquest::daemon {
 
-/// Adds the lines on this node's end of each path.
+/// Adds the lines on this node's end of each path that works.
 void check_paths(const ReplyContext& context, api::Checks& checks);
 
 /// Adds the lines on the links, bonds and routes below the paths.

@@ -8,7 +8,6 @@
 #include "heartbeat/daemon/control/doctor_checks.hpp"
 #include "heartbeat/daemon/control/fence_replies.hpp"
 #include "heartbeat/daemon/control/health_reply.hpp"
-#include "heartbeat/watchdog/trust.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -143,10 +142,8 @@ void check_watchdog(const ReplyContext& k, const WatchdogReport& report, api::Ch
                           format_duration(report.reset_within))
             : "since `inquest disarm`, the end of the lease does not reset this machine";
     const char* const remedy =
-        k.config.watchdog && inquest::watchdog::overrules_doubt(k.config.watchdog->trusted_because)
-            ? inquest::watchdog::reboot_for_trust
-            : "configure a hardware watchdog, or state why this one is "
-              "reliable in `trusted_because` in node.toml; then reboot";
+        "configure a hardware watchdog, or state why this one is reliable in `trusted_because` in "
+        "node.toml; then reboot";
     checks.push_back(api::Check{"watchdog", is_trusted ? api::Check::ok : api::Check::warning,
                                 fmt::format("{}: {}{}", watchdog.device(), effect,
                                             watchdog.doubt() ? "; " + *watchdog.doubt() : ""),
@@ -166,8 +163,7 @@ void check_releases(const ReplyContext& k, api::Checks& checks) {
         "releases", api::Check::warning,
         fmt::format("{} run{} an older release or {} offline, so the features of {} are disabled",
                     listed(older), older.size() == 1 ? "s" : "", older.size() == 1 ? "is" : "are",
-                    first_version_of(supported_level)),
-        "upgrade them one by one, or remove a node that is permanently lost"}
+                    first_version_of(supported_level))}
                          .coded("upgrade-unfinished"));
 }
 
@@ -190,17 +186,7 @@ void check_takeover(const ReplyContext& k, api::Checks& checks) {
                                         "remove `self` from its levels, or follow the advice of "
                                         "`inquest doctor` on its watchdog there"}
                                  .coded("power-cut-no-failover", member.name));
-        if (!can_self_fence(member)) {
-            const auto& levels = member.fence.levels;
-            if (std::none_of(levels.begin(), levels.end(), has_device))
-                checks.push_back(api::Check{
-                    "failover of " + member.name, api::Check::warning,
-                    "its VMs cannot fail over automatically: no fence device or watchdog can "
-                    "confirm fencing",
-                    "give it a fence device, or a trusted watchdog and the level `self`"}
-                                     .coded("node-unfenceable", member.name));
-            continue;
-        }
+        if (!can_self_fence(member)) continue;
         const Duration wait = self_fence_time(state, *member.self_fencing);
         waits.push_back(fmt::format("{} {}", member.name, format_duration(wait)));
     }

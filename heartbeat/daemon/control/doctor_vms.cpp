@@ -49,22 +49,6 @@ void check_preflight(const ReplyContext& k, const ClusterState& state, MemberId 
         checks.push_back(api::Check{name, api::Check::ok, "this node meets their requirements"});
 }
 
-void check_hook(const ReplyContext& k, api::Checks& checks) {
-    if (k.guard == nullptr) return;
-    const wire::HostError error = k.guard->error_kind;
-    if (error == wire::HostError::none)
-        checks.push_back(api::Check{"hook", api::Check::ok,
-                                    "the hypervisor calls it before a guarded VM starts"});
-    else if (error == wire::HostError::untested_hook)
-        checks.push_back(
-            api::Check{"hook", api::Check::warning, "its test is running", "try again in a moment"}
-                .coded("node-takes-no-vms"));
-    else if (error == wire::HostError::failed_hook)
-        checks.push_back(api::Check{"hook", api::Check::failed, k.guard->error,
-                                    "no guarded VM starts here until this is fixed"}
-                             .coded("node-takes-no-vms"));
-}
-
 void check_unguarded(const ClusterState& state, api::Checks& checks) {
     for (const UnguardedVm& vm : state.vms.unguarded) {
         const std::string keep_node = guests::name_of(state, vm.keep_node);
@@ -181,7 +165,9 @@ void check_guard(const ReplyContext& k, api::Checks& checks) {
     check_standby_uplinks(vm_picture(snapshot), checks);
     check_recovery_policy(state, checks);
     check_unguarded(state, checks);
-    check_hook(k, checks);
+    if (k.guard != nullptr && k.guard->error_kind == wire::HostError::none)
+        checks.push_back(
+            {"hook", api::Check::ok, "the hypervisor calls it before a guarded VM starts"});
     if (k.preflight != nullptr) check_migration(*k.preflight, checks);
     if (state.vms.list.empty() || member == nullptr || member->role == Role::witness) return;
     const guests::VmView::Room* room = runner->vm_view().room(self, k.clocks.now);

@@ -117,9 +117,14 @@ std::vector<api::Link> links_of_path(const ReplyContext& k, PathId path) {
 }
 
 std::optional<api::Bond> bond_of_path(const ReplyContext& k, PathId path) {
+    // Of the bonds of a routed path, one with a broken leg matters most.
     const netmon::Link* bond = nullptr;
     for (const netmon::Link* top : top_links(k, path)) {
-        if (bond == nullptr) bond = netmon::bond_under(k.links.table(), *top);
+        const netmon::Link* const under = netmon::bond_under(k.links.table(), *top);
+        const auto is_broken = [&](const netmon::KnownLeg& leg) {
+            return under != nullptr && leg.bond == under->index && !leg.trouble.empty();
+        };
+        if (bond == nullptr || std::ranges::any_of(k.links.legs().known(), is_broken)) bond = under;
     }
     if (bond == nullptr) return std::nullopt;
     std::vector<api::BondLeg> legs;

@@ -67,9 +67,6 @@ class DiskPort final : public DevicePort<paths::DiskPath> {
     std::string interface() const override { return device_ ? device_->options().device : ""; }
 
     std::vector<Check> checks() const override {
-        if (!good())
-            return {
-                {"path", reason(), "fix the disk or its name; the path recovers automatically"}};
         const paths::DiskCounters counters = device_->counters();
         return {{"path", fmt::format("slot {} of {}; the last write took {}, the last read {}",
                                      device_->options().slot, interface(),

@@ -82,6 +82,7 @@ class Port {
     virtual std::string interface() const = 0;
     /// The interface to which a socket on this path must be bound; empty: none.
     virtual std::string bound_interface() const { return {}; }
+    /// Only for a port that is good.
     virtual std::vector<Check> checks() const = 0;
     /// Adds the datagrams that it has refused or lost, by reason.
     virtual void count_refused(Counts& counts) const = 0;

@@ -71,8 +71,6 @@ class RdmaPort final : public DevicePort<rdma::CardPath> {
     std::string interface() const override { return device_ ? device_->device() : ""; }
 
     std::vector<Check> checks() const override {
-        if (!good())
-            return {{"path", reason(), "fix that cause; the path then recovers automatically"}};
         return {{"path",
                  fmt::format("{} on {}, {} bytes per datagram; pulses of peers were read {} times",
                              device_->options().address, interface(), device_->mtu_bytes(),

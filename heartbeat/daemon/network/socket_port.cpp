@@ -85,9 +85,6 @@ class SocketPort final : public Port {
     std::string bound_interface() const override { return link_.is_routed ? "" : link_.name; }
 
     std::vector<Check> checks() const override {
-        if (!good())
-            return {
-                {"path", reason(), "fix the link or the address; the path recovers automatically"}};
         const std::string& address = socket_.options().address;
         std::vector<Check> found{
             {"path",

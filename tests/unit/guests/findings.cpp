@@ -89,7 +89,8 @@ TEST_CASE("every fault has a sentence and a remedy") {
         const auto findings = host_findings(preflight, told.told.state, id(1));
         REQUIRE(findings.size() == 1);
         CHECK(findings[0].what.starts_with("vm1"));
-        CHECK_FALSE(findings[0].remedy.empty());
+        // That one gets the remedy of the health list.
+        CHECK(findings[0].remedy.empty() == (findings[0].code == "storage-uncovered"));
     }
 }
 

@@ -6,6 +6,7 @@
 #include <doctest/doctest.h>
 #include <fmt/format.h>
 
+#include <cstddef>
 #include <string>
 #include <utility>
 #include <vector>
@@ -15,6 +16,7 @@ namespace {
 
 using api::Check;
 using api::VmState;
+using wire::HostError;
 using V = NodeView;
 
 api::Checks rows_of(NodeView& view, api::Checks probes = {}) {
@@ -35,6 +37,16 @@ void cut_bus(V& v, PathState heartbeats) {
 
 void lose_storage(V& v, const std::string& node) {
     v.vms.vms[0].findings = {{"storage-lost", node, "reads hang", "it waits", true}};
+}
+
+void spoil_hook(V& v, std::size_t node, HostError error) {
+    v.vms.rooms[node].ready = false;
+    v.vms.rooms[node].error = error;
+}
+
+void unfence_n3(V& v, FenceReadiness state) {
+    v.status.fenceable[2].state = state;
+    v.vms.forecast[2].faults[0].why_unfenced = "its watchdog is not trusted";
 }
 
 struct Case {
@@ -61,6 +73,18 @@ constexpr Case cases[] = {
      "failed watchdog [watchdog-not-fed] failed holder [watchdog-no-holder] "},
     {[](V& v) { v.vms.rooms[0].ready = false; }, "warning guard [node-takes-no-vms] "},
     {[](V& v) { v.vms.rooms[1].ready = false; }, ""},
+    {[](V& v) { spoil_hook(v, 0, HostError::failed_hook); }, "failed hook [node-takes-no-vms] "},
+    {[](V& v) { spoil_hook(v, 0, HostError::untested_hook); v.status.vms.clear(); },
+     "warning hook [node-takes-no-vms] "},
+    {[](V& v) { spoil_hook(v, 1, HostError::failed_hook); }, ""},
+    {[](V& v) { unfence_n3(v, FenceReadiness::unplanned); },
+     "warning failover of n3 [node-unfenceable] "},
+    {[](V& v) { unfence_n3(v, FenceReadiness::unfenceable); }, ""},
+    {[](V& v) { v.paths.paths[0].local.good = false; }, "warning path lan-a [link-down] "},
+    {[](V& v) { v.paths.paths[0].local.good = false; v.paths.paths[0].peers.clear(); },
+     "warning path lan-a [link-down] "},
+    {[](V& v) { v.paths.paths[0].local.bond = {.name = "bond0", .legs = {{.name = "eth1"}}};
+                v.paths.paths.push_back(v.paths.paths[0]); }, "warning bond0 [leg-down] "},
     {[](V& v) { v.status.fence[0].ready = false; }, "warning fencing [fence-device-failed] "},
     {[](V& v) { v.status.fence[0].ready = false; v.status.fence[0].from = "n2"; }, ""},
     {[](V& v) { v.status.fence[0].ready = false; v.status.quorate = false; },
@@ -113,6 +137,27 @@ TEST_CASE("checks: a silent path has the remedy of its item") {
     CHECK(row.state == Check::warning);
     CHECK(row.what == "192.0.2.1 on eth0; no heartbeats from n3");
     CHECK(row.remedy == view.after().list.findings.at(0).remedy);
+}
+
+TEST_CASE("checks: the fact of a probe gets the remedy of its item, also without a daemon") {
+    const auto expect_one_remedy = [](NodeView view, const char* code, const char* subject) {
+        view.after();
+        const api::Health list = view.after(1min).list;
+        const api::Item& item = list.findings.empty() ? list.advice.at(0) : list.findings.at(0);
+        REQUIRE(item.code == code);
+        const api::Checks probes{{"probe", Check::warning, "a fact", "", code, subject}};
+        CHECK(rows_of(view, probes).at(0).remedy == item.remedy);
+        CHECK(judged_checks(probes, {}, {}).at(0).remedy == item.remedy);
+    };
+    NodeView older, pair, pool, folder;
+    older.status.level = supported_level - 1;
+    expect_one_remedy(older, "upgrade-unfinished", "");
+    pair.status.voters = 2;
+    expect_one_remedy(pair, "quorum-no-reserve", "");
+    pool.vms.vms[0].uncovered = {"rbd:fast"};
+    expect_one_remedy(pool, "storage-uncovered", "rbd:fast");
+    folder.vms.vms[0].uncovered = {""};
+    expect_one_remedy(folder, "storage-uncovered", "");
 }
 
 TEST_CASE("checks: a row points to the item of its missing node") {

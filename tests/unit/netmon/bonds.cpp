@@ -372,8 +372,6 @@ TEST_SUITE("netmon.findings") {
                       said.arp_interval = 250;
                   }),
              nothing, nullptr},
-            {"the spare leg has no cable", good, [](Table& table) { lose(table, eth1); },
-             "bond0: eth1: no carrier; bond0 runs on eth0"},
             {"one leg", good, [](Table& table) { table.drop(eth1); }, "bond0: it has only one leg"},
             {"no partner", with(good_lacp, [](BondSaid& said) { said.partner = {}; }), nothing,
              "bond0: no switch has answered its LACP"},

@@ -41,7 +41,7 @@ struct Fabric {
         std::string text;
         for (const auto& found : {findings(table, paths), findings_of_ways(table, paths, ways)}) {
             for (const Finding& finding : found) {
-                if (!finding.remedy.empty()) text += finding.what + ".";
+                if (finding.is_fault()) text += finding.what + ".";
             }
         }
         return text;

@@ -21,7 +21,7 @@ struct Host {
     std::string said_of(const std::vector<Way>& ways) const {
         std::string all;
         for (const Finding& finding : findings_of_ways(table, paths, ways)) {
-            CHECK_FALSE(finding.remedy.empty());
+            CHECK(finding.remedy.empty() == finding.is_path_down);
             all += finding.name + ": " + finding.what + "\n";
         }
         return all;

@@ -155,7 +155,7 @@ void show_before_arming(const Session& session, const Gaps& gaps) {
     for (const std::string& gap : gaps) tell("Missing: " + gap + ".");
     const api::Checks power_cuts =
         bmc_loss_warnings(session.host_with(session.node_text()), survey.status);
-    for (const api::Check& one : power_cuts) tell("Warning: " + one.what + "; " + one.remedy + ".");
+    for (const api::Check& one : power_cuts) tell("Warning: " + one.what + ". " + one.remedy);
 }
 
 bool may_own_vms(const Session& session) {
