@@ -2,6 +2,7 @@
 
 #include "heartbeat/agreement/levels.hpp"
 #include "heartbeat/core/cluster/cluster_rules.hpp"
+#include "heartbeat/core/cluster/cut_off_rules.hpp"
 #include "heartbeat/core/cluster/departure_rules.hpp"
 #include "heartbeat/core/cluster/fence_rules.hpp"
 #include "heartbeat/core/cluster/self_fencing_rules.hpp"
@@ -18,7 +19,7 @@ KnownCondemnation::Stage stage_of(const Condemnation& condemnation) {
                                            : KnownCondemnation::Stage::held;
 }
 
-KnownCondemnation condemnation_of(const AgreedMember& member, Duration margin) {
+KnownCondemnation condemnation_of(const ClusterState& state, const AgreedMember& member) {
     const Condemnation& condemnation = *member.condemnation;
     KnownCondemnation known{.member = member.id,
                             .incarnation = condemnation.incarnation,
@@ -27,8 +28,10 @@ KnownCondemnation condemnation_of(const AgreedMember& member, Duration margin) {
                             .receipt = condemnation.receipt,
                             .cause = condemnation.cause};
     if (!can_self_fence(member)) return known;
-    known.self_fence_wait = self_fence_wait(*member.self_fencing, margin);
-    known.reset_wait = reset_wait(*member.self_fencing, margin);
+    if (known.receipt == Receipt::storage_cut && !awaits_reset_after_cut(state, member))
+        return known;
+    known.self_fence_wait = self_fence_wait(*member.self_fencing, state.timing.margin);
+    known.reset_wait = reset_wait(*member.self_fencing, state.timing.margin);
     return known;
 }
 
@@ -86,8 +89,7 @@ LedgerView LogTail::view(const Replica& replica) const {
     view.voters_settled = replica.voters_settled();
     view.may_send_beats = !replica.is_on_another_machine();
     for (const AgreedMember& member : state.members) {
-        if (member.condemnation)
-            view.condemned.push_back(condemnation_of(member, state.timing.margin));
+        if (member.condemnation) view.condemned.push_back(condemnation_of(state, member));
         view.boots.push_back({member.id, member.incarnation, member.boot_tag,
                               has_departed(state, member), hang_limit(state, member)});
     }

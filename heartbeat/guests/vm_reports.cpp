@@ -1,10 +1,12 @@
 #include "heartbeat/guests/vm_reports.hpp"
 
+#include "heartbeat/core/cluster/cut_off_rules.hpp"
 #include "heartbeat/core/cluster/departure_rules.hpp"
 #include "heartbeat/core/cluster/unguard_rules.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/guests/start_progress.hpp"
 #include "heartbeat/placement/going_down.hpp"
+#include "heartbeat/wire/local/awaited_node.hpp"
 #include "heartbeat/wire/local/fence_line.hpp"
 #include "vmguard/domain/back_end.hpp"
 
@@ -95,6 +97,7 @@ void VmReports::submit_pending(const ClusterState& state) {
     submit_failed_moves(state);
     submit_handovers(state);
     submit_unguards_done(state);
+    submit_awaited_nodes(state);
 }
 
 void VmReports::evacuate(const ClusterState& state, const placement::Hosts& hosts, Instant now) {
@@ -159,6 +162,22 @@ void VmReports::submit_claims(const ClusterState& state) {
                                                    .incarnation = here_.incarnation,
                                                    .epoch = vm->epoch + 1,
                                                    .is_claim = true});
+    }
+}
+
+/// Fencing goes on for a node that is only cut off, if a VM here cannot start until it is off.
+void VmReports::submit_awaited_nodes(const ClusterState& state) {
+    if (resuming_ && is_waiting(*resuming_)) return;
+    for (const AgreedMember& member : state.members) {
+        const auto waits = [&](const wire::VmStatus& seen) {
+            const GuardedVm* vm = owned_here(state.vms, seen.uuid, seen.epoch, here_);
+            return vm != nullptr && vm->target_role == TargetRole::running &&
+                   seen.why == wire::awaited_node_reason(member.name);
+        };
+        if (may_resume_fencing(state, member) && std::ranges::any_of(guard_status_->vms, waits)) {
+            resuming_ = requests_.ask(HoldSet{member.id, member.condemnation->index, Hold::none});
+            return;
+        }
     }
 }
 

@@ -56,6 +56,7 @@ class VmReports {
     void submit_shutdown(const ClusterState& state);
     void submit_claims(const ClusterState& state);
     void submit_unwatched(const ClusterState& state);
+    void submit_awaited_nodes(const ClusterState& state);
     void submit_releases(const ClusterState& state);
     void submit_failed_moves(const ClusterState& state);
     void submit_handovers(const ClusterState& state);
@@ -83,6 +84,7 @@ class VmReports {
     std::set<std::pair<VmUuid, std::uint64_t>> not_running_;  ///< the same, with their epochs
     int silent_seconds_ = 0;  ///< of the guard; a stall of this daemon counts as one
     std::optional<RequestId> announcing_;
+    std::optional<RequestId> resuming_;
     struct Failure {
         std::uint32_t number = 0;
         RequestId request;

@@ -99,6 +99,7 @@ std::optional<PossibleWriter> possible_writer(const ClusterState& state, const G
     };
     for (const AgreedMember& member : state.members) {
         if (vm != nullptr && is_only_cut_off(state, member) &&
+            !has_fenced_itself(*member.condemnation) &&
             has_new_storage_beyond(member.condemnation->fenced_storages))
             return PossibleWriter{member.name, false};
     }

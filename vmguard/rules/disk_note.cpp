@@ -1,5 +1,6 @@
 #include "vmguard/rules/disk_note.hpp"
 
+#include "heartbeat/wire/local/awaited_node.hpp"
 #include "vmguard/rules/driver_traits.hpp"
 #include "vmguard/rules/vm_record.hpp"
 
@@ -57,11 +58,10 @@ bool lies_on_agreed_storages(const Note& note, const std::vector<AgreedDisk>& ag
     });
 }
 
-/// Its guest has ended on every storage. An owner in between may have followed the note, and may
-/// have been cut off before it wrote its own.
-bool is_from_last_owner_that_is_off(const Note& note, const ActionRequest& start) {
-    return note.epoch + 1 == start.note_owner->epoch &&
-           std::ranges::count(start.off_nodes, note.node) > 0;
+/// An owner in between may have followed the note, and may have been cut off before it wrote its
+/// own.
+bool is_from_last_owner(const Note& note, const NoteOwner& owner) {
+    return note.epoch + 1 == owner.epoch;
 }
 
 /// For the node that wrote the note. A local file has another identity after each boot.
@@ -109,8 +109,10 @@ tl::expected<ActionRequest, ActionError> follow_note(const DriverTraits& format,
         return start;
     const bool is_own = read.node == start.note_owner->node;
     const std::vector<AgreedDisk> found = domain::agreed_disks(disks, identify, read.disks);
-    const bool are_free =
-        lies_on_agreed_storages(read, start.disks) || is_from_last_owner_that_is_off(read, start);
+    const bool is_last = is_from_last_owner(read, *start.note_owner);
+    // The guest of a node that is off has ended on every storage.
+    const bool are_free = lies_on_agreed_storages(read, start.disks) ||
+                          (is_last && std::ranges::count(start.off_nodes, read.node) > 0);
     const bool has_them = is_own ? !found.empty() && are_own_disks(read, disks, identify)
                                  : found == read.disks && are_free;
     if (read.disks.empty() || !has_them) {
@@ -118,10 +120,13 @@ tl::expected<ActionRequest, ActionError> follow_note(const DriverTraits& format,
         if (!read.disks.empty() && std::ranges::count(start.ready_peers, read.node) > 0)
             return tl::unexpected(
                 ActionError{ActionError::Kind::wrong_disk, "its newest disks are on " + read.node});
+        if (!read.disks.empty() && !is_own && is_last && found == read.disks)
+            return tl::unexpected(
+                ActionError{ActionError::Kind::outdated, wire::awaited_node_reason(read.node)});
         return tl::unexpected(
             ActionError{ActionError::Kind::outdated,
-                        fmt::format("{} changed its disks; {}guard it with the XML in .inquest/ "
-                                    "beside them, or use --from-agreed, which loses newer data",
+                        fmt::format("{} changed its disks; {}guard it with the XML in .inquest/, "
+                                    "or use --from-agreed, which loses newer data",
                                     read.node, read.disks.empty() ? "" : "wait for it, ")});
     }
     start.definition = format.with_disks(start.definition, read.definition);

@@ -64,7 +64,9 @@ Or<void> may_switch_off(const Command& command, const std::string& name) {
     const api::Peer* peer = find_peer(*status, name);
     if (peer == nullptr)
         return refusal(name, "there is no node " + name, "see `inquest status` for their names");
-    if (peer->condemned && (peer->condemned->attempts > 0 || !peer->condemned->wished_by.empty()))
+    // A storage cut has left it on.
+    if (peer->condemned && peer->condemned->receipt != Receipt::storage_cut &&
+        (peer->condemned->attempts > 0 || !peer->condemned->wished_by.empty()))
         return refusal(name, "it is condemned already, and the cluster is handling it",
                        "see `inquest explain " + name + "`");
     const std::string prompt = fmt::format(

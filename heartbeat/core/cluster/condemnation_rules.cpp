@@ -1,6 +1,7 @@
 #include "heartbeat/core/cluster/condemnation_rules.hpp"
 
 #include "heartbeat/core/cluster/contradiction_rules.hpp"
+#include "heartbeat/core/cluster/cut_off_rules.hpp"
 #include "heartbeat/core/cluster/fence_planning.hpp"
 #include "heartbeat/core/cluster/fence_rules.hpp"
 #include "heartbeat/core/cluster/host_failures.hpp"
@@ -74,6 +75,21 @@ bool replaces(const ClusterState& state, const Condemned& condemned, const Conde
            !current.attempt;
 }
 
+/// It also reaches a node that is only cut off. That condemnation stays, since it keeps the cut.
+bool resumes(const ClusterState& state, const Condemned& condemned, const AgreedMember& member) {
+    return !condemned.user.empty() && is_purely_manual(condemned) && !condemned.is_confirmed_off &&
+           can_power_off_after_cut(state, member);
+}
+
+void resume_on_request(ClusterState& state, AgreedMember& member, const std::string& user) {
+    Condemnation& current = *member.condemnation;
+    current.requested_by = user;
+    current.hold = Hold::none;
+    // A fence for lost storage ends when it helps no VM.
+    if (current.cause == Cause::lost_storage) current.cause = Cause::silence;
+    resume_fencing(state, member);
+}
+
 /// The member's current condemnation if it has that index, else nullptr.
 Condemnation* current_condemnation(AgreedMember* member, std::uint64_t index) {
     const bool current =
@@ -138,6 +154,10 @@ EntryRefusal condemn(ClusterState& state, const Condemned& condemned) {
     if (is_exempt_from_fencing(state, *member) && !overrides) return Refusal::in_maintenance;
     if (member->boot_tag == 0 || member->incarnation != condemned.incarnation)
         return Refusal::old_incarnation;
+    if (resumes(state, condemned, *member)) {
+        resume_on_request(state, *member, condemned.user);
+        return Refusal::none;
+    }
     if (member->condemnation && !replaces(state, condemned, *member->condemnation))
         return condemned.user.empty() ? Refusal::already : Refusal::condemned;
     const Refusal refusal = check_reason(state, *member, condemned);
@@ -234,8 +254,13 @@ EntryRefusal lift_hold(ClusterState& state, const HoldLifted& lifted) {
 }
 
 EntryRefusal set_hold(ClusterState& state, const HoldSet& set) {
-    Condemnation* current = current_condemnation(state.member(set.member), set.condemnation);
+    AgreedMember* member = state.member(set.member);
+    Condemnation* current = current_condemnation(member, set.condemnation);
     if (current == nullptr) return Refusal::no_condemnation;
+    if (set.hold == Hold::none && may_resume_fencing(state, *member)) {
+        resume_fencing(state, *member);
+        return Refusal::none;
+    }
     if (current->hold == set.hold || current->receipt != Receipt::none) return Refusal::already;
     if (current->hold_lifted || !current->requested_by.empty()) return Refusal::being_fenced;
     current->hold = set.hold;
@@ -246,8 +271,12 @@ EntryRefusal self_fence_elapsed(ClusterState& state, const SelfFenceElapsed& ela
     AgreedMember* member = state.member(elapsed.member);
     Condemnation* current = current_condemnation(member, elapsed.condemnation);
     if (current == nullptr) return Refusal::no_condemnation;
-    if (current->receipt != Receipt::none) return Refusal::already;
+    if (current->receipt != Receipt::none && !awaits_reset_after_cut(state, *member))
+        return Refusal::already;
     if (!can_self_fence(*member)) return Refusal::no_self_fencing;
+    if (state.level >= 5 && !owns_any(state, member->id) &&
+        may_keep_running_behind_cut(state, *member))
+        return Refusal::no_self_fencing;
     if (elapsed.waited < self_fence_wait(*member->self_fencing, state.timing.margin))
         return Refusal::too_soon;
     if (!record_self_fence(state, *member, *current)) return Refusal::already;

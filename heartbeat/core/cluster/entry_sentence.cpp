@@ -1,6 +1,7 @@
 #include "heartbeat/core/cluster/cluster_entry.hpp"
 #include "heartbeat/core/cluster/contradiction_rules.hpp"
 #include "heartbeat/core/cluster/contradiction_text.hpp"
+#include "heartbeat/core/cluster/cut_off_rules.hpp"
 #include "heartbeat/core/cluster/fence_planning.hpp"
 #include "heartbeat/core/cluster/move_rules.hpp"
 #include "heartbeat/core/cluster/power_off_rules.hpp"
@@ -153,6 +154,11 @@ class Teller {
         return fmt::format("released the condemnation of {} from its hold", name(lifted.member));
     }
     std::string operator()(const HoldSet& set) const {
+        const AgreedMember* target = before_.member(set.member);
+        if (set.hold == Hold::none && target != nullptr && may_resume_fencing(before_, *target))
+            return fmt::format(
+                "fencing of {} resumes: it has moved a VM to a storage that the cut does not cover",
+                target->name);
         if (set.hold == Hold::none)
             return fmt::format("fencing of {} resumes: the cause of the hold has ended",
                                name(set.member));

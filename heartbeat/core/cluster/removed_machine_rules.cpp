@@ -1,6 +1,7 @@
 #include "heartbeat/core/cluster/removed_machine_rules.hpp"
 
 #include "heartbeat/core/cluster/condemnation_rules.hpp"
+#include "heartbeat/core/cluster/cut_off_rules.hpp"
 #include "heartbeat/core/cluster/fence_planning.hpp"
 #include "heartbeat/core/cluster/fence_rules.hpp"
 #include "heartbeat/core/cluster/lists.hpp"
@@ -13,14 +14,9 @@
 namespace inquest {
 namespace {
 
-/// A trusted watchdog enforces the lease whether or not a fence level names it. But the machine
-/// may not know of the plan that has ended a VM's `keep-running`.
+/// A trusted watchdog enforces the lease whether or not a fence level names it.
 std::optional<Duration> wait_until_stopped(const ClusterState& state, const AgreedMember& member) {
-    const bool may_keep_running = std::ranges::any_of(state.vms.list, [&](const GuardedVm& vm) {
-        return vm.settings.on_isolation == OnIsolation::keep_running &&
-               are_disks_fenced(member.condemnation->fenced_storages, vm);
-    });
-    if (may_keep_running || !member.self_fencing ||
+    if (may_keep_running_behind_cut(state, member) || !member.self_fencing ||
         member.self_fencing->watchdog.trusted == Trusted::no)
         return std::nullopt;
     return self_fence_wait(*member.self_fencing, state.timing.margin);

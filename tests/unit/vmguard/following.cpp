@@ -1,5 +1,6 @@
 // The guard's rules for a VM that changes: snapshots, pivots and edits.
 #include "heartbeat/core/settings/digest.hpp"
+#include "heartbeat/wire/local/awaited_node.hpp"
 #include "tests/unit/vmguard/worlds.hpp"
 #include "vmguard/domain/extra_disks.hpp"
 #include "vmguard/libvirt/xml/comparing.hpp"
@@ -307,6 +308,9 @@ TEST_CASE("following: a node that is cut off tells its successor by a note") {
         CHECK(first_disk(next_start(host, "n2", 2, {}, {"n1"}).value().definition) == "/vms/top");
         // The owner in between may run it there, behind a cut of the agreed storage.
         CHECK_FALSE(next_start(host, "n3", 3, {}, {"n1"}));
+        // Only a start that the power-off would allow asks for it.
+        CHECK(next_start(host).error().message == wire::awaited_node_reason("n1"));
+        CHECK(next_start(host, "n3", 3).error().message != wire::awaited_node_reason("n1"));
         ActionRequest defined_by_hand{.definition = host.seen.live,
                                       .note_owner = NoteOwner{web, 0, "n2", 2},
                                       .condemned_nodes = {"n1"}};

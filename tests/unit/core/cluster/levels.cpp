@@ -253,6 +253,20 @@ TEST_CASE("machines: another one takes the name over when nothing is left on the
     CHECK(guests.told.state.member(id(3))->machine == MachineId(8));
 }
 
+TEST_CASE("level 5: the watchdog's time follows a storage cut") {
+    const auto receipt_after_wait = [](Level level, std::initializer_list<const char*> levels) {
+        VmsTold guests(3, level);
+        guests.accept(FenceDeviceSet{san_that_covers({"rbd:vms"})});
+        run_on(guests, 1, {"rbd:vms"});
+        cut_off(guests, levels);
+        guests.tell(SelfFenceElapsed{id(3), condemnation(guests.told).index, 1h});
+        return condemnation(guests.told).receipt;
+    };
+    CHECK(receipt_after_wait(4, {"san", "self"}) == Receipt::storage_cut);
+    CHECK(receipt_after_wait(5, {"san"}) == Receipt::storage_cut);
+    CHECK(receipt_after_wait(5, {"san", "self"}) == Receipt::self_fence_elapsed);
+}
+
 TEST_CASE("machines: a storage cut does not admit another one") {
     const IncarnationBegun moved{id(3), Incarnation(5), 50, MachineId(8)};
     const auto cut_at = [](VmsTold& guests, Level level) {

@@ -1,0 +1,32 @@
+// What may follow the receipt `storage_cut`, from cluster level 5 on.
+//
+// That receipt ends the fencing, and leaves the machine on. But the node may have moved a VM to
+// another storage before the cut, and that VM needs the node off (vmguard/rules/disk_note.hpp).
+#pragma once
+
+#include "heartbeat/core/cluster/cluster_state.hpp"
+
+namespace inquest {
+
+/// True if the plan has no fence levels, or one with the watchdog alone.
+bool accepts_watchdog_alone(const FenceTopology& plan);
+
+/// The condemned machine may not know of the plan that has ended a VM's `keep-running`.
+bool may_keep_running_behind_cut(const ClusterState& state, const AgreedMember& member);
+
+/// True if the end of the node's lease and watchdog would replace the cut as its receipt.
+bool awaits_reset_after_cut(const ClusterState& state, const AgreedMember& member);
+
+/// True if the node is only cut off, and one of its fence levels can power it off.
+bool can_power_off_after_cut(const ClusterState& state, const AgreedMember& member);
+
+/// The same without a person's request. The owner of a VM that waits for the node asks for that
+/// with a HoldSet that names no hold.
+bool may_resume_fencing(const ClusterState& state, const AgreedMember& member);
+
+/// Takes the receipt back, so that the other fence levels follow, as after a cut that has not
+/// covered all VMs. The cut stays, and so does the freedom of the VMs that it has freed.
+/// Pre: can_power_off_after_cut().
+void resume_fencing(ClusterState& state, AgreedMember& member);
+
+}  // namespace inquest
