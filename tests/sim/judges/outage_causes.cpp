@@ -1,13 +1,9 @@
 #include "tests/sim/judges/outage_causes.hpp"
 
-#include "heartbeat/core/cluster/attempts.hpp"
 #include "heartbeat/core/cluster/service_options.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
 #include "tests/sim/world/guard.hpp"
-#include "tests/sim/world/note_file.hpp"
 #include "tests/sim/world/vms.hpp"
-
-#include <fmt/format.h>
 
 #include <algorithm>
 
@@ -44,36 +40,6 @@ bool has_trusted_watchdog(const AgreedMember& member) {
 
 Images agreed_images(const GuardedVm& vm) { return images_of(vm.settings.definition.text()); }
 
-/// It is condemned, and nobody has ordered its power back since.
-bool stays_condemned(const AgreedMember& member) {
-    return member.condemnation &&
-           (!member.power_on || member.power_on->index < member.condemnation->index);
-}
-
-/// A device, its watchdog or a person has shown that the machine is off.
-bool is_proven_off(const Condemnation& proof) {
-    const auto is_reset = [](const FenceTask& task) {
-        return task.method.kind == FenceMethod::Kind::self_fencing &&
-               task.result == FenceStatus::done;
-    };
-    for (const FenceAttempt* attempt : attempts_of(proof)) {
-        if (proof.receipt == Receipt::storage_cut && std::ranges::any_of(attempt->tasks, is_reset))
-            return true;
-    }
-    return proof.receipt == Receipt::power_off || proof.receipt == Receipt::self_fence_elapsed ||
-           !proof.user.empty();
-}
-
-/// The node that has written the note as the last owner before the present or next one.
-const AgreedMember* last_owner_as_author(const ClusterState& state, const GuardedVm& vm,
-                                         std::string_view head) {
-    const std::uint64_t epoch = is_owned(state, vm) ? vm.epoch - 1 : vm.epoch;
-    for (const AgreedMember& member : state.members) {
-        if (head.starts_with(fmt::format("<?inquest {} {} ", member.name, epoch))) return &member;
-    }
-    return nullptr;
-}
-
 }  // namespace
 
 // ---- Causes -------------------------------------------------------------------------------------
@@ -108,47 +74,6 @@ std::optional<Downtime> OutageCauses::cause(const GuardedVm& vm) const {
     if (const auto waits = cause_of_proof(vm, *owner)) return waits;
     return cause_without_owner(vm) == Downtime::no_node_fits ? std::optional(Downtime::no_node_fits)
                                                              : std::nullopt;
-}
-
-/// A node that was cut off was moving the VM's disks, or has moved them to another storage. It
-/// cannot run the VM now, or has not seen the end of that block job either. A finished move
-/// to a shared storage excuses nothing once that node is off.
-bool OutageCauses::awaits_author_of_note(const GuardedVm& vm) const {
-    const Images agreed = agreed_images(vm);
-    const auto note = world_.disk_notes().find(note_file(vm, agreed));
-    if (note == world_.disk_notes().end() || note->second.empty()) return false;
-    const std::string head = note->second.substr(0, note->second.find('\n'));
-    const Images noted = images_of(note->second);
-    for (std::size_t host = 0; host < world_.size(); ++host) {
-        if (head.starts_with("<?inquest " + host_name(world_, host) + " ") && fits(vm, host) &&
-            !guests_.of(vm.uuid).at[host].has_block_job &&
-            world_.host(host).guard()->hypervisor().can_take(vm.uuid, noted))
-            return false;
-    }
-    // During the job, the first line names only the node and the epoch.
-    if (std::ranges::count(head, ' ') == 3) return true;
-    const AgreedMember* author = last_owner_as_author(state_, vm, head);
-    const auto owner = owner_of(world_, state_, vm);
-    // Where the plan accepts the watchdog alone, that proof can follow a storage cut.
-    const auto has_run_out = [&](const AgreedMember& member) {
-        const auto reset = own_reset_time(member);
-        const auto host = world_.place(member.id);
-        return reset && host &&
-               world_.now() - guests_.of(vm.uuid).at[*host].had_process > 2 * *reset;
-    };
-    const bool are_free = author != nullptr && stays_condemned(*author) &&
-                          (is_proven_off(*author->condemnation) || has_run_out(*author)) &&
-                          std::ranges::count(noted, local_storage, storage_of) == 0;
-    for (std::size_t host = 0; are_free && host < world_.size(); ++host) {
-        if (owner.value_or(host) == host && fits(vm, host) &&
-            disks_at(world_, host, noted) == Disks::answer &&
-            world_.host(host).guard()->hypervisor().can_take(vm.uuid, noted))
-            return false;
-    }
-    const auto is_elsewhere = [&](const std::string& image) {
-        return std::ranges::count(agreed, storage_of(image), storage_of) == 0;
-    };
-    return std::ranges::any_of(noted, is_elsewhere);
 }
 
 /// Only a release or a receipt takes a VM from an owner that has its lease.
@@ -550,7 +475,7 @@ Duration OutageCauses::longest_timeout() const {
 
 Duration OutageCauses::bound(const GuardedVm& vm, Moment since) const {
     const Duration starting = starting_takes + open_orders_time() + unfencing_time(vm) +
-                              priority_time(vm) + turn_time(vm);
+                              priority_time(vm) + turn_time(vm) + author_time(vm, since);
     const auto owner = owner_of(world_, state_, vm);
     if (!owner)
         return starting + destination_time(vm, since) + restart_delay_time(vm) + last_node_time(vm);

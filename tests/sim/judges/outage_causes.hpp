@@ -42,7 +42,6 @@ class OutageCauses {
         Duration own_reset{};  ///< of a level with `self`
     };
 
-    bool awaits_author_of_note(const GuardedVm& vm) const;
     std::optional<Downtime> cause_at_owner(const GuardedVm& vm, std::size_t owner) const;
     std::optional<Downtime> cause_without_owner(const GuardedVm& vm) const;
     std::optional<Downtime> cause_of_proof(const GuardedVm& vm, std::size_t owner) const;
@@ -70,6 +69,10 @@ class OutageCauses {
     Duration longest_timeout() const;
     Duration proof_time(const GuardedVm& vm, std::size_t owner, Moment since) const;
     std::ptrdiff_t fences_lately(std::uint64_t but_for) const;
+
+    // A note beside the disks holds the VM (outage_notes.cpp).
+    bool awaits_author_of_note(const GuardedVm& vm) const;
+    Duration author_time(const GuardedVm& vm, Moment since) const;
 
     // The owner lives, and lacks the VM's disks or uplink (outage_remedies.cpp).
     std::optional<Downtime> cause_of_staying(const GuardedVm& vm, std::size_t owner,
