@@ -82,7 +82,6 @@ class Rounds {
     }
 
     /// A node probes the devices as soon as it has joined, so it gets their passwords before.
-
     void give_secrets(const PlannedNode& node) const {
         Secrets lacking;
         for (const std::string& file : lacking_fence_secrets(plan_, node)) {
@@ -192,8 +191,7 @@ class Rounds {
             const std::string text = wire::encode_with_note(*token, note_of_choices(plan_)) + "\n";
             heading("Token of " + name);
             print(text);
-            tell("Run `inquest setup --this-node` on " + name +
-                 " within an hour, and join with this token. Keep it secret until then.");
+            tell_of_token(name);
             const std::filesystem::path file = nodes_.command.run / (name + ".token");
             if (write_file({file, text, Readers::owner}))
                 tell("To see it again: cat " + file.string());

@@ -11,11 +11,7 @@ namespace inquest::cli::setup {
 namespace {
 
 std::string usual_bmc_user(const Plan& plan) {
-    if (plan.earlier.contains("bmc.user")) return plan.earlier.at("bmc.user");
-    for (const FenceDevice& device : plan.state.devices) {
-        if (device.name.starts_with("bmc-")) return option_of(device, "username");
-    }
-    return "";
+    return value_in(plan.earlier, "bmc.user", usual_user(plan.state));
 }
 
 /// Enter takes `known`, which the prompt calls `word`.

@@ -3,8 +3,7 @@
 #include "heartbeat/cli/setup/dialogue.hpp"
 #include "heartbeat/cli/setup/path_questions.hpp"
 #include "heartbeat/cli/setup/plan/plan_paths.hpp"
-#include "heartbeat/cli/setup/steps/proxmox_hints.hpp"
-#include "heartbeat/core/settings/text_format.hpp"
+#include "heartbeat/cli/setup/steps/steps.hpp"
 
 #include <algorithm>
 
@@ -27,10 +26,6 @@ void invite_by_token(Plan& plan, const std::string& name, Role role) {
                      .entry = PlannedNode::Entry::joins,
                      .role = role,
                      .needs_token = true};
-    for (const PlannedPath& path : plan.paths) {
-        const Keys earlier = addresses_on(plan, path.name);
-        if (earlier.contains(name)) node.addresses[path.name] = earlier.at(name);
-    }
     ask_addresses(plan, plan.invited.emplace_back(std::move(node)));
 }
 
@@ -57,10 +52,8 @@ void invite_by_ssh(Plan& plan, const Facts& facts) {
 
 void ask_nodes_to_invite(Plan& plan) {
     Names proposal = take_invited(plan, Role::voter);
-    for (const auto& [host, settings] : proxmox_cluster().nodes) {
-        const std::string name = lower_case(host);
-        if (plan.state.member(std::string_view(name)) == nullptr && !taken_name(plan, name) &&
-            std::ranges::count(proposal, name) == 0)
+    for (const std::string& name : hosts_to_invite(plan.state)) {
+        if (!taken_name(plan, name) && std::ranges::count(proposal, name) == 0)
             proposal.push_back(name);
     }
     const auto check = [&](const std::string& typed) -> Objection {
@@ -72,8 +65,8 @@ void ask_nodes_to_invite(Plan& plan) {
         return std::nullopt;
     };
     tell("Each other node that runs VMs joins with a token, which this run prints.");
-    const std::string typed = ask_user({"invite", "Names of nodes to invite",
-                                        proposal.empty() ? "none" : join(proposal, " "), check});
+    const std::string typed =
+        ask_user({"invite", "Names of nodes to invite", list_answer(proposal), check});
     for (const std::string& name : items_of(typed)) invite_by_token(plan, name, Role::voter);
 }
 

@@ -11,7 +11,6 @@
 #include "heartbeat/cli/setup/plan/facts.hpp"
 #include "heartbeat/cli/setup/steps/fence_passwords.hpp"
 #include "heartbeat/cli/setup/steps/lease_choice.hpp"
-#include "heartbeat/cli/setup/steps/step_page.hpp"
 #include "heartbeat/cli/setup/steps/steps.hpp"
 #include "heartbeat/cli/setup/survey.hpp"
 #include "heartbeat/cli/text/forecast_text.hpp"
@@ -86,20 +85,15 @@ void give_secrets(const Session& session) {
 void take_secrets(const Session& session) {
     const auto secrets = decode_secrets({std::istreambuf_iterator<char>(std::cin), {}});
     if (!secrets) stop("the passwords have not arrived", "run `inquest setup` again");
-    std::error_code ignored;
-    std::filesystem::create_directories(session.command.etc, ignored);
     for (const auto& [file, bytes] : secrets->fence) {
         if (file.find('/') != std::string::npos) stop(file + " is no name of a secrets file", "");
-        FenceDevice device;
-        device.secrets = file;
-        write_secrets(session, device, {bytes.begin(), bytes.end()});
+        write_secrets(session, file, {bytes.begin(), bytes.end()});
     }
 }
 
 void take_bmc_password(const Session& session) {
-    FenceDevice device;
-    device.secrets = bmc_name(named_member(session));
-    write_secrets(session, device, "password=" + session.written_answer("bmc.password") + "\n");
+    write_password(session, bmc_name(named_member(session)),
+                   session.written_answer("bmc.password"));
 }
 
 /// Pre: a person has confirmed that the member's machine is off.
@@ -129,11 +123,8 @@ void try_named_bmc(const Session& session) {
     if (result != wire::Exit::healthy) throw Stop{result};
 }
 
-void set_up_services(const Session& session) {
-    set_up_ceph(session);
-    set_up_live_migration(session);
-    set_up_guarding_by_tag(session);
-    set_up_proxmox_page(session);
+void set_up_services_and_policy(const Session& session) {
+    set_up_services(session);
     set_up_bond_mending(session);
     set_up_recovery(session);
 }
@@ -232,7 +223,7 @@ void take_part(const Session& session) {
         {"try-bmc", try_named_bmc},
         {"take-password", take_bmc_password},
         {"bmc", set_up_fencing},
-        {"services", set_up_services},
+        {"services", set_up_services_and_policy},
         {"levels", complete_fencing},
         {"messages", set_up_notifications},
         {"check", check_again},

@@ -31,7 +31,7 @@ void ask_shared_disk(const Plan& plan, PlannedNode& node, const std::string& pat
         node.addresses.erase(path);
         return;
     }
-    node.addresses.emplace(path, free_slot(plan, path));
+    node.addresses.emplace(path, free_slot(addresses_on(plan, path)));
     node.disks[path] = device;
 }
 
@@ -54,23 +54,15 @@ std::string proposed_address(const Plan& plan, const PlannedNode& node, const Pl
         if (known.empty() && other.kind == PathKind::udp)
             known = value_in(node.addresses, other.name, "");
     }
-    const ClusterState state = wired_state(plan);
-    const auto index =
-        std::ranges::find(state.paths, path.name, &AgreedPath::name) - state.paths.begin();
-    const AgreedMember& first = *state.member(std::string_view(plan.nodes.front().name()));
-    return likely_address(state, first, node.name(), node.role, static_cast<std::size_t>(index),
-                          known);
+    return likely_address(addresses_on(plan, path.name), plan.nodes.front().name(), path.kind,
+                          node.name(), node.role, known);
 }
 
 void ask_address(const Plan& plan, PlannedNode& node, const PlannedPath& path) {
     const Keys taken = addresses_on(plan, path.name);
-    const auto check = [&](const std::string& typed) -> Objection {
-        if (!node.needs_token) return absent_address(node, typed);
-        for (const auto& [name, theirs] : taken) {
-            if (name != node.name() && theirs == typed && !typed.starts_with("dev:"))
-                return Error{name + " has that address"};
-        }
-        return std::nullopt;
+    const auto check = [&](const std::string& typed) {
+        return node.needs_token ? free_address(taken, node.name())(typed)
+                                : absent_address(node, typed);
     };
     const std::string& first = plan.nodes.front().name();
     const std::string example =

@@ -24,12 +24,11 @@ namespace {
 Names ask_some_of(const std::string& prompt, const Names& all, const Names& proposal) {
     const auto check = [&](const std::string& typed) -> Objection {
         for (const std::string& item : items_of(typed)) {
-            if (std::ranges::count(all, item) == 0) return Error{"choose from " + join(all, ", ")};
+            if (auto fault = one_of(all)(item)) return fault;
         }
         return std::nullopt;
     };
-    return items_of(
-        ask_user({"plan.some", prompt, proposal.empty() ? "none" : join(proposal, " "), check}));
+    return items_of(ask_user({"plan.some", prompt, list_answer(proposal), check}));
 }
 
 std::vector<PlannedNode*> ask_nodes(Plan& plan, const std::string& prompt) {
@@ -47,12 +46,8 @@ void change_watchdog(PlannedNode& node) {
     Names names;
     for (const auto& [name, one] : choices) names.push_back(name);
     tell("Choices: " + join(names, ", "));
-    const auto check = [&](const std::string& typed) {
-        return choices.contains(typed) ? std::nullopt
-                                       : Objection(Error{"choose from " + join(names, ", ")});
-    };
-    node.watchdog =
-        choices.at(ask_user({"watchdog", "Watchdog of " + node.name(), node.watchdog.name, check}));
+    node.watchdog = choices.at(
+        ask_user({"watchdog", "Watchdog of " + node.name(), node.watchdog.name, one_of(names)}));
     if (node.watchdog.name != "watchdog-mux" || !node.watchdog.counts) return;
     tell("Without trust, only a fence device or `inquest confirm-off` frees this node's VMs.");
     node.watchdog.counts = user_agrees("Keep trusting the mux?", /*is_proposed=*/true);

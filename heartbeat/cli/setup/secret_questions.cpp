@@ -7,8 +7,6 @@
 #include "heartbeat/cli/setup/steps/fence_passwords.hpp"
 #include "heartbeat/cli/setup/steps/steps.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 
 namespace inquest::cli::setup {
@@ -32,9 +30,7 @@ void PasswordQuestions::ask_for(const FenceDevice& device) {
         ask_user({password_key(device), password_prompt(device), is_likely_same ? same : "later"});
     if (password == "later") return;
     if (is_likely_same && password == same) password = own.bmc.at("bmc.password");
-    std::error_code ignored;
-    std::filesystem::create_directories(session_.command.etc, ignored);
-    write_secrets(session_, device, "password=" + password + "\n");
+    write_password(session_, device.secrets, password);
 }
 
 void PasswordQuestions::ask_before_join() {
@@ -94,19 +90,11 @@ bool PasswordQuestions::has_common_password() const {
 Keys ask_notify_secrets(const Session& session, const Plan& plan) {
     Keys answers;
     if (session.state().notify_targets.empty()) return answers;
-    for (const auto& named : must(notify_targets(session.command))) {
-        const notify::Target& target = named.second;
-        const std::string key = "notify.secret." + named.first;
-        if (secret_kind(target).empty() || plan.messages.contains(key) ||
-            read_secret(session.command.etc, named.first, target))
-            continue;
-        const auto check = [&](const std::string& typed) {
-            const auto secret = parse_secret(target, typed);
-            return secret ? std::nullopt : Objection(secret.error());
-        };
-        answers[key] = ask_user(
-            {key, fmt::format("The {} for the target {}", secret_kind(target), named.first), "",
-             check});
+    for (const auto& [name, target] : must(notify_targets(session.command))) {
+        const Question question = secret_question(name, target);
+        if (!secret_kind(target).empty() && !plan.messages.contains(question.key) &&
+            !read_secret(session.command.etc, name, target))
+            answers[question.key] = ask_user(question);
     }
     return answers;
 }

@@ -32,13 +32,12 @@ Plan first_plan(const Session& session, Nodes& nodes) {
         tell("Without ssh to another node, this run sets up only this one.");
         return plan_for_this_node(session, nodes);
     }
-    auto plan = make_plan(facts);
-    if (!plan) stop(plan.error(), "");
-    for (const std::string& name : drop_expired_invitations(*plan, std::time(nullptr)))
+    Plan plan = plan_of(facts);
+    for (const std::string& name : drop_expired_invitations(plan, std::time(nullptr)))
         tell(fmt::format("The invitation of {0} has expired. `inquest remove {0}` withdraws it.",
                          name));
-    plan->unreached.merge(nodes.unreached);
-    return std::move(*plan);
+    plan.unreached.merge(nodes.unreached);
+    return plan;
 }
 
 void keep_answers(const std::string& file, const Plan& plan) {

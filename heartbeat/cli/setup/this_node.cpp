@@ -1,6 +1,5 @@
 #include "heartbeat/cli/setup/this_node.hpp"
 
-#include "heartbeat/cli/setup/appliance_questions.hpp"
 #include "heartbeat/cli/setup/dialogue.hpp"
 #include "heartbeat/cli/setup/discovery.hpp"
 #include "heartbeat/cli/setup/plan/token_choices.hpp"
@@ -19,23 +18,12 @@ std::string ask_token(const Session& session, Nodes& nodes) {
         if (ask_user({"action", "Create a cluster, or join one? (create/join)"}) == "create")
             return "";
     }
-    const bool has_begun = standing == Standing::joining;
-    const auto check = [&](const std::string& typed) {
-        return has_begun && typed == "same" ? std::nullopt : token_fault(typed);
-    };
-    const std::string typed =
-        ask_user({"token", "Token, or its file", has_begun ? "same" : "", check});
+    const std::string typed = ask_user(token_question(standing == Standing::joining));
     if (typed != "same") return token_in(typed);
     tell("Completing the join that has begun...");
     nodes.hosts.emplace("this node", remote::this_host("this node"));
     nodes.take("this node", "join", {{"watchdog", "none"}, {"plan.keeps_firewall", "yes"}});
     return "";
-}
-
-Plan plan_of(const Facts& facts) {
-    auto plan = make_plan({facts});
-    if (!plan) stop(plan.error(), "");
-    return std::move(*plan);
 }
 
 /// The token has the node's name and addresses, and the cluster's state as it was then.
@@ -46,18 +34,27 @@ Plan plan_of_join(Facts facts, const std::string& text) {
     facts.cluster = token.cluster.name;
     facts.id = 0;
     facts.state = token.cluster;
-    Plan plan = plan_of(facts);
+    Plan plan = plan_of({facts});
     plan.token = wire::encode(token);
     Keys& addresses = plan.nodes.front().addresses;
     addresses.clear();
     for (const PathAddress& own : self.addresses)
         addresses[token.cluster.paths.at(own.path.value).name] = own.address;
     adopt_choices(plan, wire::note_of_token(text));
-    if (is_appliance()) plan.answers = ask_appliance_network(addresses);
+    const auto ask_and_keep = [&](const Question& one) {
+        return plan.answers[one.key] = ask_user(one);
+    };
+    if (is_appliance()) appliance_network(token, appliance_cards(), ask_and_keep);
     return plan;
 }
 
 }  // namespace
+
+Plan plan_of(const std::vector<Facts>& nodes) {
+    auto plan = make_plan(nodes);
+    if (!plan) stop(plan.error(), "");
+    return std::move(*plan);
+}
 
 Plan plan_for_this_node(const Session& session, Nodes& nodes) {
     const std::string token = ask_token(session, nodes);
@@ -65,7 +62,7 @@ Plan plan_for_this_node(const Session& session, Nodes& nodes) {
     if (!token.empty()) return plan_of_join(std::move(facts), token);
     if (!is_valid_name(facts.name))
         facts.name = ask_user({"node", "Name of this node (lower case)"});
-    return plan_of(facts);
+    return plan_of({facts});
 }
 
 }  // namespace inquest::cli::setup

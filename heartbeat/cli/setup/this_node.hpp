@@ -6,6 +6,9 @@
 
 namespace inquest::cli::setup {
 
+/// Stops the setup if there is none.
+Plan plan_of(const std::vector<Facts>& nodes);
+
 Plan plan_for_this_node(const Session& session, Nodes& nodes);
 
 }  // namespace inquest::cli::setup

@@ -56,16 +56,6 @@ bool has_foreign_files(const Plan& plan, const PlannedNode& node) {
             (facts.state && facts.state->uuid != plan.state.uuid));
 }
 
-/// Returns another node with this address on the path; empty: there is none.
-std::string other_holder(const Plan& plan, const PlannedNode& node, const std::string& path,
-                         const std::string& address) {
-    if (address.starts_with("dev:")) return "";
-    for (const auto& [name, theirs] : addresses_on(plan, path)) {
-        if (name != node.name() && theirs == address) return name;
-    }
-    return "";
-}
-
 std::string address_fault(const Plan& plan, const PlannedNode& node) {
     bool has_ip_path = false;
     std::set<std::string> taken;
@@ -80,7 +70,8 @@ std::string address_fault(const Plan& plan, const PlannedNode& node) {
         if (is_ip(path.kind) && !taken.insert(own->second).second)
             return node.name() + " has " + own->second + " on two paths: change line 2";
         has_ip_path = has_ip_path || is_ip(path.kind);
-        if (const std::string holder = other_holder(plan, node, path.name, own->second);
+        if (const std::string holder =
+                other_holder(addresses_on(plan, path.name), node.name(), own->second);
             !holder.empty())
             return fmt::format(
                 "{0} has the address of {1} on {2}: change line 2, or run `inquest remove {1}` if "
@@ -212,11 +203,6 @@ Names fencing_witnesses(const Plan& plan, const PlannedNode& node) {
             names.push_back(member.name);
     }
     return names;
-}
-
-std::string option_of(const FenceDevice& device, const std::string& name) {
-    const auto found = std::ranges::find(device.options, name, &FenceOption::name);
-    return found == device.options.end() ? "" : found->value;
 }
 
 Names firewalls(const Plan& plan) {

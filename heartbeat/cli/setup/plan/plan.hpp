@@ -98,9 +98,6 @@ bool will_have_power_device(const Plan& plan, const PlannedNode& node);
 /// The witnesses that run this node's BMC. They need its password.
 Names fencing_witnesses(const Plan& plan, const PlannedNode& node);
 
-/// Empty if the device lacks it.
-std::string option_of(const FenceDevice& device, const std::string& name);
-
 /// The firewalls that are on and that setup can open, each once.
 Names firewalls(const Plan& plan);
 

@@ -1,5 +1,6 @@
 #include "heartbeat/cli/setup/plan/plan_options.hpp"
 
+#include "heartbeat/cli/commands/one_switch.hpp"
 #include "heartbeat/cli/setup/plan/plan_paths.hpp"
 #include "heartbeat/cli/setup/steps/lease_choice.hpp"
 #include "heartbeat/cli/setup/steps/steps.hpp"
@@ -157,7 +158,6 @@ class OptionList {
                     "A VM restarts on a node that still has its storage. A host whose storage "
                     "hangs is fenced.",
                     policy.on_storage_loss == OnStorageLoss::recover});
-
         add_policy({"recover_network", Topic::recovery, "recover from a lost uplink",
                     "A VM whose bridge loses its uplink moves, by a restart if need be.",
                     policy.on_network_loss == OnNetworkLoss::recover});
@@ -168,7 +168,6 @@ class OptionList {
                 {"power_on", Topic::recovery, "power fenced hosts on",
                  "A host that was fenced for silence is powered on again, once a day at most.",
                  policy.power_on});
-
         if (plan_.state.founded() || uses(PathKind::l2))
             add_feature({"mend_bonds", Topic::recovery, "mend bonds",
                          "A bond changes to its spare leg if the active one drops frames. The "
@@ -190,7 +189,7 @@ class OptionList {
         if (awaits_other_runs(plan_) || member_count(plan_) < 2) return;
         const bool has_other_device =
             state.founded() && lease_for(state, state.timing.lease).lease == switch_reboot_lease;
-        if (has_one_switch(plan_) && (is_on_in(all, "ceph") || has_other_device))
+        if (has_one_switch(wired_state(plan_)) && (is_on_in(all, "ceph") || has_other_device))
             add_setting(
                 {"long_lease", Topic::timing, "outlast a switch reboot (4m lease)",
                  "All guarded VMs stop if the only switch is away for longer than the lease. But "
@@ -276,7 +275,7 @@ std::string arming_gap(const Plan& plan) {
     if (member_count(plan) == 1) return "one node has no other to fail over to";
     // A token does not know the nodes that were invited after it.
     if (member_count(plan) == 2 && plan.token.empty()) return "two nodes need a witness (line 11)";
-    if (has_one_switch(plan) && timing_of(plan).lease < switch_reboot_lease)
+    if (has_one_switch(wired_state(plan)) && timing_of(plan).lease < switch_reboot_lease)
         return switch_reboot_harm;
     return "";
 }

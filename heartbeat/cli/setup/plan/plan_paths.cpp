@@ -125,24 +125,12 @@ void place_on_paths(const Plan& plan, PlannedNode& node) {
 }
 
 Keys addresses_on(const Plan& plan, const std::string& path) {
-    Keys all;
-    for (const AgreedMember& member : plan.state.members) {
-        for (const PathAddress& one : member.addresses) {
-            if (plan.state.paths.at(one.path.value).name == path) all[member.name] = one.address;
-        }
-    }
+    Keys all = addresses_on(plan.state, path);
     for (const PlannedNode* node : plan.all_nodes()) {
         if (node->is_new()) all.erase(node->name());
         if (node->addresses.contains(path)) all[node->name()] = node->addresses.at(path);
     }
     return all;
-}
-
-std::string free_slot(const Plan& plan, const std::string& path) {
-    const Keys taken = addresses_on(plan, path);
-    int slot = 1;
-    while (has_address(taken, "slot-" + std::to_string(slot))) ++slot;
-    return "slot-" + std::to_string(slot);
 }
 
 Names cards_of_unknown_switches(const Plan& plan) {
@@ -165,12 +153,6 @@ void share_one_switch(Plan& plan) {
     put_on_one_switch(used);
     for (const PathProposal& path : used)
         std::ranges::find(plan.paths, path.name, &PlannedPath::name)->fate = path.fate;
-}
-
-bool has_one_switch(const Plan& plan) {
-    std::set<std::string> fates;
-    for (const PathProposal& path : used_as_proposals(plan)) fates.insert(path.fate);
-    return fates.size() == 1 && !may_span_switches(*fates.begin());
 }
 
 ClusterState wired_state(const Plan& plan) {

@@ -19,14 +19,9 @@ void place_on_paths(const Plan& plan, PlannedNode& node);
 /// By node, after the plan; also those of members that were not reached.
 Keys addresses_on(const Plan& plan, const std::string& path);
 
-std::string free_slot(const Plan& plan, const std::string& path);
-
 /// The ports of the used Ethernet paths, if only a person can tell whether they share a switch.
 Names cards_of_unknown_switches(const Plan& plan);
 void share_one_switch(Plan& plan);
-
-/// True if all used paths end at one switch.
-bool has_one_switch(const Plan& plan);
 
 /// The cluster's state with the plan's members, paths and addresses.
 ClusterState wired_state(const Plan& plan);

@@ -147,8 +147,8 @@ std::string bmc_phrase(const Plan& plan, const PlannedNode& node) {
     if (!node.gets_bmc()) {
         const FenceDevice& device = *power_device(plan, node);
         const std::string host = option_of(device, "ip");
-        const std::string port = option_of(device, "ipport");
-        const bool is_usual = port.empty() || port == usual_port(device);
+        const std::string port = option_of(device, "ipport", usual_port(device));
+        const bool is_usual = port == usual_port(device);
         return device.name +
                (host.empty() ? "" : " at " + host + (is_usual ? "" : " port " + port));
     }

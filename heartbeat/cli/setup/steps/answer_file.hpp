@@ -21,6 +21,9 @@ class AnswerFile {
     /// The written answer, or else `fallback`. Prints it, and stops the setup if it is wrong.
     std::string answer(const std::string& key, const std::string& fallback = "",
                        const Check& check = {}) const;
+    std::string answer(const Question& one) const {
+        return answer(one.key, one.proposal, one.check);
+    }
     void add_answers(const Keys& more);
 
     /// True only for a written yes.

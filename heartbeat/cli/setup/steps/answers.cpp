@@ -1,12 +1,15 @@
 #include "heartbeat/cli/setup/steps/answers.hpp"
 
+#include "heartbeat/base/numbers.hpp"
 #include "heartbeat/config/address.hpp"
 #include "heartbeat/config/document.hpp"
 #include "heartbeat/config/duration.hpp"
 #include "heartbeat/config/suggestion.hpp"
 #include "heartbeat/core/settings/config.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
 
 #include <algorithm>
+#include <cstdint>
 #include <fnmatch.h>
 #include <regex>
 #include <sstream>
@@ -42,7 +45,7 @@ constexpr Form ip_or_none{[](Text text) { return text == "none" || is_ip_address
                           "give an IP address, or none"};
 
 bool is_port_number(Text text) {
-    return matches(text, "[1-9][0-9]{0,4}") && std::stoi(text) <= 65535;
+    return !text.starts_with('0') && parse_number<std::uint16_t>(text).has_value();
 }
 
 bool is_bmc_address(Text text) {
@@ -178,6 +181,13 @@ Objection answer_fault(Text key, Text answer, const Check& check) {
     return Error{"unknown key; " + config::suggestion(key, known)};
 }
 
+Check one_of(std::vector<std::string> choices) {
+    return [all = std::move(choices)](Text answer) -> Objection {
+        if (std::ranges::count(all, answer) > 0) return std::nullopt;
+        return Error{"choose from " + join(all, ", ")};
+    };
+}
+
 bool is_secret(Text key) {
     return key == "token" || key == "bmc.password" || key.starts_with("password.") ||
            key.starts_with("notify.secret.");
@@ -214,6 +224,10 @@ std::vector<std::string> items_of(std::string list) {
     std::istringstream words(list == "none" ? "" : list);
     for (std::string one; words >> one;) items.push_back(one);
     return items;
+}
+
+std::string list_answer(const std::vector<std::string>& items) {
+    return items.empty() ? "none" : join(items, " ");
 }
 
 std::pair<std::string, std::string> host_and_port(Text address) {

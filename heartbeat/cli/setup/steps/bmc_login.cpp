@@ -2,6 +2,7 @@
 
 #include "heartbeat/cli/client/fence_line.hpp"
 #include "heartbeat/cli/commands/fence_test.hpp"
+#include "heartbeat/cli/setup/steps/fence_passwords.hpp"
 #include "heartbeat/config/power_off_time.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
 
@@ -110,6 +111,20 @@ Reported test_redfish_login(const Session& session, FenceDevice& device, const A
 }
 
 }  // namespace
+
+std::string option_of(const FenceDevice& device, const std::string& name,
+                      const std::string& otherwise) {
+    const auto found = std::ranges::find(device.options, name, &FenceOption::name);
+    return found == device.options.end() ? otherwise : found->value;
+}
+
+std::string usual_user(const ClusterState& state) {
+    for (const FenceDevice& device : state.devices) {
+        std::string user = option_of(device, "username");
+        if (is_bmc(device) && !user.empty()) return user;
+    }
+    return "";
+}
 
 Reported test_login(const Session& session, FenceDevice& device, const AgreedMember& node,
                     DeviceOrigin origin) {

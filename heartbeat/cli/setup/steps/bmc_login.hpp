@@ -12,6 +12,11 @@ inline constexpr const char* redfish_agent = "fence_redfish";
 inline constexpr const char* ipmi_port = "623";
 inline constexpr const char* https_port = "443";
 
+std::string option_of(const FenceDevice& device, const std::string& name,
+                      const std::string& otherwise = "");
+/// The user of the cluster's first BMC; empty: it has none.
+std::string usual_user(const ClusterState& state);
+
 inline const char* usual_port(const FenceDevice& device) {
     return device.agent == redfish_agent ? https_port : ipmi_port;
 }

@@ -28,7 +28,7 @@ bool store_password(const Session& session, const FenceDevice& device, const std
                     const char* fallback) {
     const std::string password = session.answer(key, fallback);
     if (password == fallback) return false;
-    write_secrets(session, device, "password=" + password + "\n");
+    write_password(session, device.secrets, password);
     return true;
 }
 
@@ -45,8 +45,14 @@ bool is_left_out(const FenceDevice& device, const config::HostConfig& host) {
                        [](const MemberConfig& one) { return one.role == Role::witness; });
 }
 
-void write_secrets(const Session& session, const FenceDevice& device, const std::string& text) {
-    const std::filesystem::path file = secrets_file(session, device);
+void write_password(const Session& session, const std::string& name, const std::string& password) {
+    write_secrets(session, name, "password=" + password + "\n");
+}
+
+void write_secrets(const Session& session, const std::string& name, const std::string& text) {
+    const std::filesystem::path file = session.command.etc / "fence" / name;
+    std::error_code ignored;
+    std::filesystem::create_directories(session.command.etc, ignored);
     if (std::filesystem::create_directory(file.parent_path()))
         std::filesystem::permissions(file.parent_path(), std::filesystem::perms::owner_all);
     write(file, text, files::Readers::owner);

@@ -17,7 +17,9 @@ bool is_bmc(const FenceDevice& device);
 bool is_left_out(const FenceDevice& device, const config::HostConfig& host);
 
 std::filesystem::path secrets_file(const Session& session, const FenceDevice& device);
-void write_secrets(const Session& session, const FenceDevice& device, const std::string& text);
+/// Both write the secrets file `name`, also on a node that is bare.
+void write_secrets(const Session& session, const std::string& name, const std::string& text);
+void write_password(const Session& session, const std::string& name, const std::string& password);
 std::string password_key(const FenceDevice& device);
 /// Stores the answer to `key`. False: the answer is `fallback`, which stands for no password.
 bool store_password(const Session& session, const FenceDevice& device, const std::string& key,

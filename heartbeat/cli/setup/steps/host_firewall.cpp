@@ -1,15 +1,15 @@
 #include "heartbeat/cli/setup/steps/host_firewall.hpp"
 
+#include "heartbeat/base/ip_address.hpp"
 #include "heartbeat/base/service/program_output.hpp"
 #include "heartbeat/cli/text/reply.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <arpa/inet.h>
-#include <array>
 #include <bit>
 #include <chrono>
+#include <climits>
 
 namespace inquest::cli::setup {
 namespace {
@@ -25,6 +25,19 @@ std::string firewall_answer(const FirewallWords& words) {
 }
 
 bool is_ipv6_source(const std::string& source) { return source.find(':') != std::string::npos; }
+
+template <typename Address>
+std::string subnet_of(const Address& own, const Address& netmask) {
+    auto bytes = own.to_bytes();
+    const auto mask = netmask.to_bytes();
+    int length = 0;
+    for (std::size_t i = 0; i < mask.size(); ++i) {
+        bytes[i] &= mask[i];
+        length += std::popcount(mask[i]);
+    }
+    if (length == CHAR_BIT * std::ssize(mask)) return own.to_string();
+    return fmt::format("{}/{}", Address(bytes).to_string(), length);
+}
 
 bool refuses_all_in(const Json& chain, const Json& rule) {
     const auto is_same = [&](const char* key) { return text_of(rule, key) == text_of(chain, key); };
@@ -100,21 +113,10 @@ std::string host_firewall() {
 }
 
 std::string subnet_source(const std::string& address, const std::string& netmask) {
-    const int family = is_ipv6_source(address) ? AF_INET6 : AF_INET;
-    std::array<unsigned char, sizeof(in6_addr)> bytes{};
-    std::array<unsigned char, sizeof(in6_addr)> mask{};
-    if (::inet_pton(family, address.c_str(), bytes.data()) != 1 ||
-        ::inet_pton(family, netmask.c_str(), mask.data()) != 1)
-        return address;
-    int length = 0;
-    for (std::size_t i = 0; i < mask.size(); ++i) {
-        bytes[i] &= mask[i];
-        length += std::popcount(mask[i]);
-    }
-    if (length == (family == AF_INET ? 32 : 128)) return address;
-    std::array<char, INET6_ADDRSTRLEN> text{};
-    ::inet_ntop(family, bytes.data(), text.data(), INET6_ADDRSTRLEN);
-    return fmt::format("{}/{}", text.data(), length);
+    const auto own = parse_ip(address), mask = parse_ip(netmask);
+    if (!own || !mask || own->is_v4() != mask->is_v4()) return address;
+    return own->is_v4() ? subnet_of(own->to_v4(), mask->to_v4())
+                        : subnet_of(own->to_v6(), mask->to_v6());
 }
 
 std::string nftables_rule(const PortOpening& opening) {

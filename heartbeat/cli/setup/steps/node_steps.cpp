@@ -4,7 +4,6 @@
 #include "heartbeat/cli/commands/life.hpp"
 #include "heartbeat/cli/setup/steps/fence_passwords.hpp"
 #include "heartbeat/cli/setup/steps/lease_choice.hpp"
-#include "heartbeat/cli/setup/steps/step_page.hpp"
 #include "heartbeat/cli/setup/steps/steps.hpp"
 #include "heartbeat/config/defaults.hpp"
 #include "heartbeat/config/fence_objections.hpp"
@@ -116,6 +115,13 @@ void join_and_start(const Session& session) {
     start_node(session);
 }
 
+void set_up_services(const Session& session) {
+    set_up_ceph(session);
+    set_up_live_migration(session);
+    set_up_guarding_by_tag(session);
+    set_up_proxmox_page(session);
+}
+
 wire::Exit take_steps(Session session) {
     const bool is_new_node = !traces(folders(session.command)).member;
     if (is_new_node) session.assume(config::assumed_keys());
@@ -132,10 +138,7 @@ wire::Exit take_steps(Session session) {
         tell(witness_ready);
         return wire::Exit::healthy;
     }
-    set_up_ceph(session);
-    set_up_live_migration(session);
-    set_up_guarding_by_tag(session);
-    set_up_proxmox_page(session);
+    set_up_services(session);
     invite_nodes(session);
     store_coming_passwords(session);
     set_fence_levels(session);

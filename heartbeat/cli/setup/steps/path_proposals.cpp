@@ -243,6 +243,36 @@ void put_on_one_switch(std::vector<PathProposal>& paths) {
     }
 }
 
+Keys addresses_on(const ClusterState& state, const std::string& path) {
+    Keys all;
+    for (const AgreedMember& member : state.members) {
+        for (const PathAddress& one : member.addresses) {
+            if (state.paths.at(one.path.value).name == path) all[member.name] = one.address;
+        }
+    }
+    return all;
+}
+
+std::string other_holder(const Keys& taken, const std::string& name, const std::string& address) {
+    for (const auto& [holder, theirs] : taken) {
+        if (holder != name && theirs == address && !address.starts_with("dev:")) return holder;
+    }
+    return "";
+}
+
+Check free_address(const Keys& taken, const std::string& name) {
+    return [&taken, &name](const std::string& address) {
+        const std::string holder = other_holder(taken, name, address);
+        return holder.empty() ? std::nullopt : Objection(Error{holder + " has that address"});
+    };
+}
+
+std::string free_slot(const Keys& taken) {
+    int slot = 1;
+    while (!other_holder(taken, "", "slot-" + std::to_string(slot)).empty()) ++slot;
+    return "slot-" + std::to_string(slot);
+}
+
 std::string guess_address(const std::string& own, const std::string& known) {
     if (own.starts_with("dev:")) return own;
     const char separator = own.find(':') == std::string::npos ? '.' : ':';

@@ -2,7 +2,9 @@
 #pragma once
 
 #include "heartbeat/cli/commands/one_switch.hpp"
+#include "heartbeat/cli/setup/steps/answers.hpp"
 #include "heartbeat/cli/setup/steps/hardware.hpp"
+#include "heartbeat/core/cluster/cluster_state.hpp"
 
 #include <string>
 #include <vector>
@@ -33,6 +35,14 @@ bool may_have_two_switches(const std::vector<PathProposal>& paths);
 
 /// Gives all Ethernet paths one failure domain, which no other path has.
 void put_on_one_switch(std::vector<PathProposal>& paths);
+
+/// The members' addresses on a path, by their names.
+Keys addresses_on(const ClusterState& state, const std::string& path);
+/// The node in `taken`, other than `name`, that has this address; empty: there is none.
+std::string other_holder(const Keys& taken, const std::string& name, const std::string& address);
+/// Refuses an address that another node has. `taken` and `name` must outlive the check.
+Check free_address(const Keys& taken, const std::string& name);
+std::string free_slot(const Keys& taken);
 
 /// Another node's likely address on the path where this node has `own`. `known`: an address of that
 /// node on another path, if any. Empty: there is no guess.

@@ -12,7 +12,6 @@ void set_up_bond_mending(const Session& session) {
     const bool is_written = session.has_answer("mend_bonds");
     if (!is_written && !session.assumes("mend_bonds")) return;
     const ClusterState state = session.state();
-
     const AgreedMember& self = *state.member(session.host().self);
     const std::vector<LegPath> legs = leg_paths(state, self, find_hardware().network);
     if (!is_written && legs.empty()) return;

@@ -1,5 +1,6 @@
 // Makes Ceph's blocklist a fence device for this node. It blocks nothing.
 #include "heartbeat/cli/commands/ceph_host.hpp"
+#include "heartbeat/cli/setup/steps/bmc_login.hpp"
 #include "heartbeat/cli/setup/steps/fence_passwords.hpp"
 #include "heartbeat/cli/setup/steps/steps.hpp"
 #include "heartbeat/config/ceph_device.hpp"
@@ -38,13 +39,10 @@ FenceDevice new_device(const ceph::Cluster& ceph, const ClusterState& state) {
 }
 
 void store_key(const Session& session, const FenceDevice& device) {
-    std::string user = "inquest";
-    for (const FenceOption& option : device.options) {
-        if (option.name == "username") user = option.value;
-    }
+    const std::string user = option_of(device, "username", "inquest");
     const auto key = ceph::fence_key(user, ceph_timeout);
     if (!key) stop(key.error().why, "see fence_ceph(8) for the caps of client." + user);
-    write_secrets(session, device, "key=" + *key + "\n");
+    write_secrets(session, device.secrets, "key=" + *key + "\n");
 }
 
 void add_plug(FenceDevice& device, const ceph::Cluster& ceph, const ClusterState& state,

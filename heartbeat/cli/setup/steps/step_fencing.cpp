@@ -27,15 +27,6 @@ namespace {
 
 constexpr const char* trial_secrets = "setup-trial";
 
-std::string usual_user(const ClusterState& state) {
-    for (const FenceDevice& device : state.devices) {
-        for (const FenceOption& option : device.options) {
-            if (is_bmc(device) && option.name == "username") return option.value;
-        }
-    }
-    return "";
-}
-
 /// A device that is being replaced takes no address and no password away from its successor.
 ClusterState state_without(const Session& session, const std::string& device) {
     ClusterState state = session.state();
@@ -52,10 +43,8 @@ std::optional<Error> taken_address(const ClusterState& state, const std::string&
         const std::string theirs = config::redfish_system(device);
         if (!theirs.empty() && system != "" && system != theirs) continue;
         const std::string usual = usual_port(device);
-        std::map<std::string, std::string> options{{"ipport", usual}};
-        for (const FenceOption& option : device.options) options[option.name] = option.value;
-        if (host_and_port(options["ip"]).first == host &&
-            options["ipport"] == (port.empty() ? usual : port))
+        if (host_and_port(option_of(device, "ip")).first == host &&
+            option_of(device, "ipport", usual) == (port.empty() ? usual : port))
             return Error{"that is the address of " + device.name};
     }
     return std::nullopt;
@@ -138,11 +127,9 @@ std::vector<FenceOption> ipmi_options(const std::string& address, const std::str
 /// In a plan, a new password takes no option away, such as an administrator's `privlvl`. The cipher
 /// suite is searched again, since the board may be another one.
 void keep_options(const FenceDevice& before, FenceDevice& device) {
-    std::map<std::string, std::string> stored{{"ipport", ipmi_port}};
-    for (const FenceOption& option : before.options) stored[option.name] = option.value;
     const auto is_other_login = [&](const FenceOption& one) {
         return (one.name == "ip" || one.name == "ipport" || one.name == "username") &&
-               stored[one.name] != one.value;
+               option_of(before, one.name, one.name == "ipport" ? ipmi_port : "") != one.value;
     };
     if (before.agent != device.agent || std::ranges::any_of(device.options, is_other_login)) return;
     device.options = before.options;
@@ -213,7 +200,6 @@ void add_own_bmc(const Session& session, const ClusterState& state, const Agreed
             return tell("Warning: bmc.address is not used, because this node is fenced by " +
                         describe(plan) + ". Change that with `inquest config push`.");
     }
-
     const auto device =
         answered_bmc(session, self, {.name = bmc_name(self), .run_by = all_but_witnesses(state)});
     if (!device) return;
@@ -299,7 +285,6 @@ class OtherBmcs {
                             "every node that runs it (docs/reference/fencing.md).");
             file = stored.name;
         }
-
         FenceDevice device = stored;
         const Reported power = try_other_password(session_, device, node, file);
         if (has_logged_in(power))

@@ -4,7 +4,6 @@
 #include "heartbeat/cli/client/conversation.hpp"
 #include "heartbeat/cli/setup/steps/host_firewall.hpp"
 #include "heartbeat/cli/setup/steps/node_facts.hpp"
-#include "heartbeat/cli/setup/steps/step_page.hpp"
 #include "heartbeat/cli/setup/steps/steps.hpp"
 #include "heartbeat/cli/text/reply.hpp"
 #include "heartbeat/config/here.hpp"

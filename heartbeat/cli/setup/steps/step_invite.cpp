@@ -13,31 +13,6 @@
 namespace inquest::cli::setup {
 namespace {
 
-std::string address_on(const AgreedMember* member, std::size_t path) {
-    if (member == nullptr) return "";
-    for (const PathAddress& one : member->addresses) {
-        if (one.path.value == path) return one.address;
-    }
-    return "";
-}
-
-/// The member that has this address on the path, other than `name`; empty: none.
-std::string holder_of(const ClusterState& state, std::size_t path, const std::string& address,
-                      const std::string& name) {
-    for (const AgreedMember& member : state.members) {
-        if (member.name != name && address_on(&member, path) == address &&
-            !address.starts_with("dev:"))
-            return member.name;
-    }
-    return "";
-}
-
-std::string free_slot(const ClusterState& state, std::size_t path) {
-    int slot = 1;
-    while (!holder_of(state, path, "slot-" + std::to_string(slot), "").empty()) ++slot;
-    return "slot-" + std::to_string(slot);
-}
-
 std::vector<std::string> invite_command(const Session& session, const std::string& name,
                                         Role role) {
     const ClusterState state = session.state();
@@ -45,16 +20,12 @@ std::vector<std::string> invite_command(const Session& session, const std::strin
     std::vector<std::string> words{"invite", name};
     if (role == Role::witness) words.insert(words.end(), {"--role", "witness"});
     std::string first;
-    for (std::size_t i = 0; i < state.paths.size(); ++i) {
-        const AgreedPath& path = state.paths[i];
-        const auto check = [&](const std::string& typed) -> Objection {
-            const std::string holder = holder_of(state, i, typed, name);
-            if (holder.empty()) return std::nullopt;
-            return Error{holder + " has that address"};
-        };
+    for (const AgreedPath& path : state.paths) {
+        const Keys taken = addresses_on(state, path.name);
         const std::string address =
             session.answer("address." + name + "." + path.name,
-                           likely_address(state, self, name, role, i, first), check);
+                           likely_address(taken, self.name, path.kind, name, role, first),
+                           free_address(taken, name));
         if (address == "none") continue;
         if (first.empty() && path.kind == PathKind::udp) first = address;
         words.insert(words.end(), {"--address", path.name + "=" + address});
@@ -62,15 +33,6 @@ std::vector<std::string> invite_command(const Session& session, const std::strin
     if (words.back().find('=') == std::string::npos)
         stop(name + " has no address", "give it one on at least one path");
     return words;
-}
-
-std::string other_hosts(const Session& session) {
-    std::vector<std::string> names;
-    for (const auto& [host, settings] : proxmox_cluster().nodes) {
-        const std::string name = lower_case(host);
-        if (session.state().member(std::string_view(name)) == nullptr) names.push_back(name);
-    }
-    return names.empty() ? "none" : join(names, " ");
 }
 
 /// A script's output ends up in logs, so its tokens go to files.
@@ -85,25 +47,35 @@ void invite(const Session& session, const std::string& name, Role role) {
         std::filesystem::remove(file);
     words.insert(words.end(), {"--output", file});
     must(session.run(words));
-    tell("Run `inquest setup --this-node` on " + name +
-         " within an hour, and join with this token. Keep it secret until then.");
+    tell_of_token(name);
     print("\n");
 }
 
 }  // namespace
 
-std::string likely_address(const ClusterState& state, const AgreedMember& self,
-                           const std::string& name, Role role, std::size_t path,
-                           const std::string& known) {
-    const std::string own = address_on(&self, path);
-    std::string address = address_on(state.member(std::string_view(name)), path);
-    if (address.empty()) address = corosync_address(name, corosync_link(own));
+std::string likely_address(const Keys& taken, const std::string& self, PathKind kind,
+                           const std::string& name, Role role, const std::string& known) {
+    const std::string own = value_in(taken, self, "");
+    std::string address = value_in(taken, name, corosync_address(name, corosync_link(own)));
     if (!address.empty()) return address;
-    const PathKind kind = state.paths[path].kind;
     if (role == Role::witness && kind != PathKind::udp) return "none";
-    if (kind == PathKind::disk) return free_slot(state, path);
+    if (kind == PathKind::disk) return free_slot(taken);
     const std::string first_link = corosync_address(name, "ring0_addr");
     return guess_address(own, first_link.empty() ? known : first_link);
+}
+
+std::vector<std::string> hosts_to_invite(const ClusterState& state) {
+    std::vector<std::string> names;
+    for (const auto& [host, settings] : proxmox_cluster().nodes) {
+        const std::string name = lower_case(host);
+        if (state.member(std::string_view(name)) == nullptr) names.push_back(name);
+    }
+    return names;
+}
+
+void tell_of_token(const std::string& name) {
+    tell("Run `inquest setup --this-node` on " + name +
+         " within an hour, and join with this token. Keep it secret until then.");
 }
 
 void invite_nodes(const Session& session) {
@@ -113,7 +85,8 @@ void invite_nodes(const Session& session) {
         names.push_back(member.name +
                         (member.join_state == AgreedMember::JoinState::joined ? "" : " (invited)"));
     tell("The cluster has " + listing(names) + ".");
-    for (const std::string& name : items_of(session.answer("invite", other_hosts(session))))
+    const std::string others = list_answer(hosts_to_invite(session.state()));
+    for (const std::string& name : items_of(session.answer("invite", others)))
         invite(session, name, Role::voter);
     for (const std::string& name : items_of(session.written_answer("witnesses")))
         invite(session, name, Role::witness);

@@ -9,10 +9,7 @@
 #include <vector>
 
 namespace inquest::cli::setup {
-
-std::string token_in(const std::string& answer) {
-    return files::read_start(answer, wire::token_text_max + 1).value_or(answer);
-}
+namespace {
 
 Objection token_fault(const std::string& answer) {
     const auto token = wire::decode_token(token_in(answer));
@@ -31,13 +28,22 @@ Objection token_fault(const std::string& answer) {
                      : "the token is from a later release; upgrade this node first"};
 }
 
-void join_cluster(const Session& session) {
-    const bool has_begun = !traces(folders(session.command)).node.empty();
-    const auto check = [&](const std::string& answer) {
+}  // namespace
+
+std::string token_in(const std::string& answer) {
+    return files::read_start(answer, wire::token_text_max + 1).value_or(answer);
+}
+
+Question token_question(bool has_begun) {
+    const auto check = [has_begun](const std::string& answer) {
         return has_begun && answer == "same" ? std::nullopt : token_fault(answer);
     };
-    const std::string text = token_in(session.answer("token", has_begun ? "same" : "", check));
-    const auto token = wire::decode_token(text);
+    return {"token", "Token, or its file", has_begun ? "same" : "", check};
+}
+
+void join_cluster(const Session& session) {
+    const bool has_begun = !traces(folders(session.command)).node.empty();
+    const auto token = wire::decode_token(token_in(session.answer(token_question(has_begun))));
     if (!token) return;
     const AgreedMember& self = *token->cluster.member(token->member);
     tell("The token makes this host the node " + self.name + " of the cluster " +
@@ -48,7 +54,6 @@ void join_cluster(const Session& session) {
         const AgreedPath& path = token->cluster.paths.at(address.path.value);
         if (path.kind != PathKind::disk) continue;
         const std::vector<std::string> disks = find_hardware().disks;
-
         joining.life.devices.push_back(
             path.name + "=" +
             session.answer("disk." + path.name, disks.size() == 1 ? disks.front() : ""));

@@ -57,7 +57,6 @@ void set_short_lease(const Session& session) {
                     "reset_time, whose nodes are all on two independent switches.");
     heading("Lease");
     tell(short_lease_terms);
-
     session.change(TimingSet{short_lease_timing});
 }
 

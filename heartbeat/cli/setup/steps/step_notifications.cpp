@@ -6,6 +6,8 @@
 #include "heartbeat/core/settings/text_format.hpp"
 #include "vmguard/proxmox/config/survey.hpp"
 
+#include <fmt/format.h>
+
 #include <string>
 #include <vector>
 
@@ -22,12 +24,8 @@ std::string proxmox_notify_program() {
 }
 
 void store_secret(const Session& session, const std::string& name, const notify::Target& target) {
-    const auto check = [&](const std::string& text) {
-        const auto secret = parse_secret(target, text);
-        return secret ? std::nullopt : std::optional(secret.error());
-    };
-    must(store_notify_secret(session.command, name, target,
-                             session.answer("notify.secret." + name, "", check)));
+    const std::string secret = session.answer(secret_question(name, target));
+    must(store_notify_secret(session.command, name, target, secret));
 }
 
 /// "mail.example.org:587" is what people type.
@@ -78,6 +76,15 @@ void store_secrets(const Session& session) {
 }
 
 }  // namespace
+
+Question secret_question(const std::string& name, const notify::Target& target) {
+    const auto check = [&target](const std::string& text) {
+        const auto secret = parse_secret(target, text);
+        return secret ? std::nullopt : Objection(secret.error());
+    };
+    return {"notify.secret." + name,
+            fmt::format("The {} for the target {}", secret_kind(target), name), "", check};
+}
 
 bool can_notify_proxmox() { return proxmox::is_installed() && !proxmox_notify_program().empty(); }
 

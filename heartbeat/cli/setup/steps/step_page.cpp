@@ -1,7 +1,7 @@
-#include "heartbeat/cli/setup/steps/step_page.hpp"
-
+// Serves the status page behind the log-in of Proxmox VE.
 #include "heartbeat/base/service/program_output.hpp"
 #include "heartbeat/cli/commands/notes_link.hpp"
+#include "heartbeat/cli/setup/steps/steps.hpp"
 #include "heartbeat/config/proxmox_page.hpp"
 #include "vmguard/proxmox/config/survey.hpp"
 

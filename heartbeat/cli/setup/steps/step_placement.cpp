@@ -1,5 +1,6 @@
 // Before the cluster is armed: how much memory placement may overcommit, and whether VMs can
 // migrate.
+#include "heartbeat/base/numbers.hpp"
 #include "heartbeat/cli/setup/steps/steps.hpp"
 #include "heartbeat/core/cluster/host_memory.hpp"
 
@@ -45,9 +46,10 @@ void set_up_placement(const Session& session) {
         proposal = std::max(proposal, today);
     }
     if (proposal == agreed.value_or(0) && !session.has_answer("overcommit_percent")) return;
-    const int percent = std::stoi(session.answer("overcommit_percent", std::to_string(proposal)));
+    const std::string written = session.answer("overcommit_percent", std::to_string(proposal));
+    const auto percent = parse_number<std::uint16_t>(written).value_or(0);
     tell(fmt::format("Memory overcommit for automatic placement: {} %.", percent));
-    session.change(OvercommitSet{static_cast<std::uint16_t>(percent)});
+    session.change(OvercommitSet{percent});
 }
 
 }  // namespace inquest::cli::setup

@@ -5,7 +5,6 @@
 #include "heartbeat/cli/setup/steps/lease_choice.hpp"
 #include "heartbeat/cli/setup/steps/node_facts.hpp"
 #include "heartbeat/cli/setup/steps/steps.hpp"
-#include "heartbeat/cli/setup/steps/watchdog_choice.hpp"
 #include "heartbeat/config/agreed.hpp"
 #include "heartbeat/config/files.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
@@ -52,8 +51,7 @@ bool trusts_mux(const Session& session, const config::HostConfig& host) {
     if (watchdog::is_softdog(WatchdogKind::shared)) {
         tell(
             "Warning: watchdog-mux feeds softdog, which can hang while the guests write on. So "
-            "only a fence "
-            "device or `inquest confirm-off` lets the VMs of this node fail over.");
+            "only a fence device or `inquest confirm-off` lets the VMs of this node fail over.");
         return false;
     }
     if (!session.says_yes("trust_watchdog")) {
@@ -93,8 +91,7 @@ void add_watchdog(const Session& session, std::string text) {
         host.cluster.timing.watchdog == config::old_mux_watchdog)
         tell(
             "This cluster has timing.watchdog = 141s, which slows this watchdog down and which "
-            "watchdog-mux no longer needs. Lower it by "
-            "docs/reference/proxmox.md.");
+            "watchdog-mux no longer needs. Lower it by docs/reference/proxmox.md.");
     apply_watchdog(session, text);
 }
 

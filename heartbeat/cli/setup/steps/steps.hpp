@@ -3,9 +3,11 @@
 
 #include "heartbeat/cli/setup/steps/path_proposals.hpp"
 #include "heartbeat/cli/setup/steps/session.hpp"
+#include "heartbeat/notify/target.hpp"
 #include "heartbeat/wire/bus/join_token.hpp"
 
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -24,6 +26,8 @@ bool is_vm_host(const Session& session);
 wire::Exit take_steps(Session session);
 /// Only the first ones: afterwards this node is a member that runs, with its watchdog.
 void join_and_start(const Session& session);
+/// Ceph, live migration, and what Proxmox VE gets.
+void set_up_services(const Session& session);
 
 /// Writes the files of a new cluster's first node, or of a node that joins. Starts nothing.
 void create_cluster(const Session& session);
@@ -35,21 +39,41 @@ tl::expected<std::vector<PathProposal>, std::string> chosen_paths(
     const std::vector<PathProposal>& proposals, const std::string& answer);
 /// `answer` is a token, or the name of a file with one.
 std::string token_in(const std::string& answer);
-Objection token_fault(const std::string& answer);
+/// Once a join `has_begun`, the answer `same` continues it.
+Question token_question(bool has_begun);
+
+struct ApplianceNetwork {
+    Keys settings{};  ///< the lines of each card's [Network] section
+    std::vector<std::string> addresses{};
+    std::string dns = "none";
+};
 
 bool is_appliance();
+/// Prints them too. Stops the setup if there is none.
+std::vector<std::string> appliance_cards();
+/// A person and a file get the same proposals and checks. Pre: `cards` is not empty.
+ApplianceNetwork appliance_network(const wire::JoinToken& token,
+                                   const std::vector<std::string>& cards,
+                                   const std::function<std::string(const Question&)>& answer);
 /// Gives the appliance the name and the addresses that its token has.
 void configure_appliance(const Session& session, const wire::JoinToken& token);
 
 void set_timing(const Session& session);
 void set_up_watchdog(const Session& session);
+/// Returns the `device` for node.toml; empty: the answer is none.
+std::string load_watchdog(const AnswerFile& answers);
 
 void set_up_notifications(const Session& session);
+/// `target` must outlive the question.
+Question secret_question(const std::string& name, const notify::Target& target);
 void set_up_guarding_by_tag(const Session& session);
 /// inquestd reads this answer when it starts, so it comes before its first start.
 void set_up_panic_messages(const Session& session);
 void set_panic_delay(const Session& session);
 void open_firewall(const Session& session);
+/// Also completes a `proxmox_page` that was written by hand, or came with a backup.
+void set_up_proxmox_page(const Session& session);
+void open_page_port(const Session& session, const std::string& port);
 
 void set_up_fencing(const Session& session);
 /// Completes their settings, and tries the answers' password where one fails. Returns the BMCs for
@@ -79,11 +103,13 @@ void set_fence_levels(const Session& session);
 void set_up_live_migration(const Session& session);
 
 void invite_nodes(const Session& session);
-/// A guess for a node that is to be invited by `self`; empty: there is none. `known` is an address
-/// of that node on another path, if it has one.
-std::string likely_address(const ClusterState& state, const AgreedMember& self,
-                           const std::string& name, Role role, std::size_t path,
-                           const std::string& known);
+/// The nodes of Proxmox VE that are no members.
+std::vector<std::string> hosts_to_invite(const ClusterState& state);
+void tell_of_token(const std::string& name);
+/// A guess for the node `name`, which `self` invites; empty: there is none. `taken` has the
+/// addresses on the path, and `known` one of that node on another path, if it has one.
+std::string likely_address(const Keys& taken, const std::string& self, PathKind kind,
+                           const std::string& name, Role role, const std::string& known);
 
 void set_short_lease(const Session& session);
 void set_long_lease(const Session& session);

@@ -15,16 +15,11 @@ namespace inquest::cli::setup {
 namespace {
 
 std::pair<std::string, std::string> stored_address(const FenceDevice& device, MemberId self) {
-    std::string host;
-    std::string port = usual_port(device);
-    for (const FenceOption& option : device.options) {
-        if (option.name == "ip" || option.name == "ipaddr") host = option.value;
-        if (option.name == "ipport") port = option.value;
-    }
+    std::string host = option_of(device, "ipaddr", option_of(device, "ip"));
     for (const FencePlug& plug : device.plugs) {
         if (plug.member == self) host = plug.plug;
     }
-    return {host_and_port(host).first, port};
+    return {host_and_port(host).first, option_of(device, "ipport", usual_port(device))};
 }
 
 /// True if the answer file names the machine that the device switches.

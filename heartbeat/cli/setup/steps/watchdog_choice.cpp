@@ -1,10 +1,8 @@
-#include "heartbeat/cli/setup/steps/watchdog_choice.hpp"
-
+// Lists this machine's watchdogs, and loads the chosen one's driver now and at each boot.
 #include "heartbeat/base/service/program_output.hpp"
 #include "heartbeat/cli/setup/steps/node_facts.hpp"
-#include "heartbeat/cli/setup/steps/session.hpp"
+#include "heartbeat/cli/setup/steps/steps.hpp"
 #include "heartbeat/config/mux_times.hpp"
-#include "heartbeat/core/settings/text_format.hpp"
 #include "heartbeat/watchdog/board.hpp"
 #include "heartbeat/watchdog/drivers.hpp"
 #include "heartbeat/watchdog/listing.hpp"
@@ -71,12 +69,7 @@ std::string answer_for(const config::WatchdogConfig& chosen) {
 WatchdogChoice answered_choice(const AnswerFile& answers, const WatchdogChoices& choices) {
     std::vector<std::string> names;
     for (const WatchdogChoice& choice : choices) names.push_back(choice.name);
-    const auto check = [&](const std::string& name) -> std::optional<Error> {
-        if (std::ranges::count(names, name) > 0) return std::nullopt;
-        return Error{"choose from " + join(names, ", ")};
-    };
-
-    const std::string name = answers.answer("watchdog", names.front(), check);
+    const std::string name = answers.answer("watchdog", names.front(), one_of(names));
     return *std::ranges::find(choices, name, &WatchdogChoice::name);
 }
 
@@ -110,7 +103,8 @@ bool load_driver_beside_mux(const WatchdogChoice& choice) {
 
 }  // namespace
 
-WatchdogOffer configured_watchdog(const config::WatchdogConfig& chosen, const Timing& timing) {
+WatchdogOffer configured_watchdog(const config::WatchdogConfig& chosen) {
+    const Timing timing = Timing::founding();
     const std::string name = answer_for(chosen);
     wire::WatchdogIsOpen open{.kind = watchdog::expected_kind(chosen),
                               .timeout = chosen.door == WatchdogDoor::mux
@@ -131,7 +125,7 @@ WatchdogOffer configured_watchdog(const config::WatchdogConfig& chosen, const Ti
             .timeouts = is_set ? (reset - open.reset_time) / open.timeout : 0};
 }
 
-std::vector<WatchdogOffer> watchdog_offers(const Timing& timing) {
+std::vector<WatchdogOffer> watchdog_offers() {
     std::vector<WatchdogOffer> offers;
     for (const WatchdogChoice& choice : choices_here()) {
         config::WatchdogConfig chosen;
@@ -141,7 +135,7 @@ std::vector<WatchdogOffer> watchdog_offers(const Timing& timing) {
             chosen.client_timeout = config::mux_client_timeout;
             chosen.device_timeout = config::mux_device_timeout;
         }
-        WatchdogOffer& offer = offers.emplace_back(configured_watchdog(chosen, timing));
+        WatchdogOffer& offer = offers.emplace_back(configured_watchdog(chosen));
         offer.counts = offer.counts || offer.needs_sleep_masked ||
                        (choice.name == mux_answer && !watchdog::is_softdog(WatchdogKind::shared));
     }
