@@ -93,9 +93,9 @@ def start(rack: Rack, addresses: dict[str, str]) -> None:
 def proposals(rack: Rack) -> str:
     """The screen of setup on n1, up to the table that line 2 of the plan shows."""
     typed = ("script", "-qc", "inquest setup --this-node", "/dev/null")
-    # `none` fits the questions for nodes, the BMC and mail, and `no` the one for the switch. Each
-    # question is repeated until an answer fits.
-    keys = "create\nnone\nno\nnone\nnone\nnone\n2\n\x04"
+    # Enter answers for the switch, if setup asks, and for the nodes. The BMC's question has no
+    # proposal, so it refuses a spare Enter.
+    keys = "create\n\n\nnone\nnone\n2\n\x04"
     return " ".join(rack.run("n1", *typed, text=keys, timeout=180).out.split())
 
 

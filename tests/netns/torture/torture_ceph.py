@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-
 import ceph_fencing
 import ceph_lab
 import ceph_line
