@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import textwrap
 import tomllib
+from typing import Any
 
 import guarding
 import power
@@ -110,6 +111,43 @@ def test_a_windows_file_and_the_cloud_init_example(lab):
     lab.must("n2", "sh", "-ec", script, text=answers + common)
     await_all(lab, "alive")
     expect(len(status(lab, "n1")["peers"][0]["paths"]) == 3, "n2 is on all paths")
+
+
+@needs(nodes=3, members="nobody")
+def test_the_files_that_the_example_gives(lab: Lab) -> None:
+    def read(*words: str) -> dict[str, Any]:
+        return tomllib.loads(lab.must("n1", *words).out)
+
+    with bmcs(lab) as bmc:
+        example = (EXAMPLES / "answers.toml").read_text()
+        example = example.replace("198.51.100.101", bmc["n1"]).replace("change-me", PASSWORD)
+        said = scripted(lab, "n1", f"token_folder = '/tmp'\n{example}")
+        expect(said.code == 0, f"{said}")
+    own, agreed = read("cat", "/etc/inquest/node.toml"), read("inquest", "config", "show")
+    host, port = bmc["n1"].split(":")
+    options = {"ip": host, "ipport": port, "username": "inquest", "privlvl": "operator",
+               "lanplus": "1", "power_wait": "0", "cipher": "3"}
+    (device,) = agreed["fence"]["device"]
+    for found, wanted in (
+        (own["watchdog"], {"device": "watchdog-mux"}),
+        (own["netconsole"], {"port": 7742}),
+        ([agreed["timing"][key] for key in ("condemn_after", "lease", "watchdog")],
+         ["10s", "30s", "10s"]),
+        ([(one["name"], one["fate"], one["port"]) for one in agreed["path"]],
+         [("lan-a", "sw-a", 7740), ("lan-b", "sw-b", 7740)]),
+        ((device["name"], device["agent"], device["secrets"], device["options"]),
+         ("bmc-n1", "fence_ipmilan", "bmc", options)),
+        ([one.get("fence") for one in agreed["node"]],
+         [{"levels": ["bmc-n1", "self"]}, None, None]),
+        (agreed["node"][2]["address"], {"lan-a": "192.0.2.3", "lan-b": "198.51.100.3"}),
+        ([agreed["recovery"][key] for key in ("on_storage_loss", "on_network_loss", "power_on")],
+         ["recover", "recover", True]),
+        (lab.must("n1", "cat", "/etc/inquest/fence/bmc").out, f"password={PASSWORD}\n"),
+        (status(lab, "n1")["armed"], False),
+    ):
+        expect(found == wanted, f"{found} is {wanted}")
+    secrets = ("/etc/inquest/fence/bmc", "/tmp/n2.token", "/tmp/n3.token")
+    expect(lab.must("n1", "stat", "-c%a", *secrets).out == 3 * "600\n", "only root reads a secret")
 
 
 @needs(nodes=2, members="nobody", strip=True)
