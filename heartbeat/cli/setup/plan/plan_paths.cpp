@@ -28,6 +28,8 @@ bool has_address(const Keys& addresses, const std::string& address) {
 void place_on_path(PlannedNode& node, const PlannedPath& path, const std::string& known) {
     int best = 0;
     for (const Network& network : node.facts.networks) {
+        // A machine without a RoCE card may be in that path's subnet too.
+        if (node.role == Role::witness && path.kind == PathKind::rdma && !network.is_rdma) continue;
         const int fit = fit_of(network, path, known);
         if (fit <= best || has_address(node.addresses, network.address)) continue;
         best = fit;

@@ -5,6 +5,7 @@
 #include "heartbeat/cli/setup/plan/plan_paths.hpp"
 #include "heartbeat/cli/setup/plan/plan_text.hpp"
 #include "heartbeat/cli/setup/questions.hpp"
+#include "heartbeat/cli/setup/steps/steps.hpp"
 #include "heartbeat/cli/setup/survey.hpp"
 #include "tests/unit/netmon/drivers.hpp"
 #include "tests/unit/netmon/rdma_sysfs.hpp"
@@ -60,6 +61,23 @@ std::vector<Facts> surveyed(const netmon::BondSaid& bond) {
         all.push_back(decode_facts(encode_facts(facts, "")).value());
     }
     return all;
+}
+
+Facts with_roce(const std::string& number) {
+    Hardware hardware;
+    netmon::add_link(hardware.network, netmon::ethernet_port(2, "eno1", "0000:00:1f.6"),
+                     "192.0.2." + number);
+    netmon::add_link(hardware.network, netmon::ethernet_port(3, "eno2", "0000:3b:00.0"),
+                     "198.51.100." + number);
+    const netmon::RdmaSysfs sysfs;
+    sysfs.add_mlx5_roce("eno2");
+    hardware.rdma = sysfs.ports();
+    Facts facts{.name = "n" + number, .bmc = "203.0.113." + number};
+    add_networks(hardware,
+                 {{"eno1", "192.0.2." + number, "255.255.255.0"},
+                  {"eno2", "198.51.100." + number, "255.255.255.0"}},
+                 facts);
+    return facts;
 }
 
 /// Standard input, while it lives. One question too many stops the setup.
@@ -143,6 +161,51 @@ TEST_CASE("a plan takes a path by hand, and finds the other nodes on it") {
     CHECK(answers_of(plan, plan.nodes[0]).at("paths") ==
           "lan-a=192.0.2.1@sw-a roce=rdma:198.51.100.1@sw-z");
     CHECK(plan.nodes[3].addresses.at("roce") == "198.51.100.4");
+}
+
+TEST_CASE("a RoCE port becomes an RDMA path by hand, also in the plan of one node") {
+    for (const auto& nodes : {std::vector{with_roce("1")},
+                              std::vector{with_roce("1"), with_roce("2"), with_roce("3")}}) {
+        for (const std::string& name : Names{"roce", "lan-b"}) {
+            Plan plan = make_plan(nodes).value();
+            CHECK(answers_of(plan, plan.nodes[0]).at("paths") ==
+                  "lan-a=192.0.2.1@sw-a lan-b=198.51.100.1@sw-b");
+            const Typing typing("2\nlan-a " + name + "=rdma:198.51.100.1\n\n\n\nyes\n");
+            REQUIRE(agree_on_plan(plan));
+            const Keys answers = answers_of(plan, plan.nodes[0]);
+            CHECK(answers.at("paths") ==
+                  "lan-a=192.0.2.1@sw-a " + name + "=rdma:198.51.100.1@sw-b");
+            CHECK(answers.at("migrate_over_rdma") == "yes");
+            CHECK(addresses_on(plan, name).size() == nodes.size());
+        }
+    }
+}
+
+TEST_CASE("a witness in the subnet of a RoCE path stays off that path") {
+    Plan plan = make_plan({with_roce("1"), with_roce("2")}).value();
+    const Typing typing("11\nn3\n2\nlan-a roce=rdma:198.51.100.1\n\n\n\nyes\n");
+    REQUIRE(agree_on_plan(plan, [](const std::string&) { return with_roce("3"); }));
+    CHECK(plan.nodes[1].addresses.at("roce") == "198.51.100.2");
+    CHECK(plan.invited.at(0).addresses == Keys{{"lan-a", "192.0.2.3"}});
+}
+
+TEST_CASE("an appliance's answer file needs no cards and no prefixes, and its own are checked") {
+    wire::JoinToken token{.member = MemberId(3)};
+    token.cluster.paths = {{"lan-a", PathKind::udp, "sw-a"}, {"lan-b", PathKind::udp, "sw-b"}};
+    token.cluster.members = {{.id = MemberId(3),
+                              .name = "w1",
+                              .addresses = {{PathId(0), "192.0.2.3"}, {PathId(1), "2001:db8::3"}}}};
+    const auto settings_of = [&](const Keys& written) {
+        AnswerFile file("");
+        file.add_answers(written);
+        const auto answer = [&](const Question& one) { return file.answer(one); };
+        return appliance_network(token, {"ens3", "ens4"}, answer).settings;
+    };
+    CHECK(settings_of({{"network.gateway", "192.0.2.254"}}) ==
+          Keys{{"ens3", "Address=192.0.2.3/24\nGateway=192.0.2.254\n"},
+               {"ens4", "Address=2001:db8::3/64\n"}});
+    CHECK_THROWS_AS(settings_of({{"network.card.lan-a", "eth9"}}), Stop);
+    CHECK_THROWS_AS(settings_of({{"network.prefix.lan-a", "33"}}), Stop);
 }
 
 TEST_CASE("the trust in one node's mux is shown, and can be withdrawn") {
