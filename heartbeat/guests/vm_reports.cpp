@@ -172,6 +172,7 @@ void VmReports::submit_awaited_nodes(const ClusterState& state) {
         const auto waits = [&](const wire::VmStatus& seen) {
             const GuardedVm* vm = owned_here(state.vms, seen.uuid, seen.epoch, here_);
             return vm != nullptr && vm->target_role == TargetRole::running &&
+                   seen.reason == wire::VmReason::disk_locked &&
                    seen.why == wire::awaited_node_reason(member.name);
         };
         if (may_resume_fencing(state, member) && std::ranges::any_of(guard_status_->vms, waits)) {
