@@ -114,7 +114,8 @@ active proctype coordinator() {
 	do
 	:: d_step { !condemned && condemnations < 2 && !lost ->
 		condemned = 1; condemnations++; attempt = NO_ATTEMPT }
-	:: d_step { condemned && (attempt == NO_ATTEMPT || attempt == ENDED) && !counted ->
+	/* Also after a cut that counts: it has not covered all guests, or its receipt is taken back. */
+	:: d_step { condemned && (attempt == NO_ATTEMPT || attempt == ENDED) ->
 		attempt = OPEN; races = unfencing; cut_answered = 0 }
 	:: d_step { condemned && (attempt == NO_ATTEMPT || attempt == ENDED) && KNOWS_ITS_LOSS &&
 		NO_ORDER_LEFT ->
