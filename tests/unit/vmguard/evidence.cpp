@@ -359,6 +359,8 @@ TEST_CASE("evidence: a storage plugin passes by a common server or a unique volu
     CHECK(places_on("storpool: san", "vm-200-disk-0-sp-4.1.a3.raw").empty());
     for (const char* lun : {"0.0.1.scsi-36001405a1b2c3d4", "0.0.1.dm-uuid-mpath-36001405a1b2c3d4"})
         CHECK(places_on("iscsi: san\n\tportal 127.0.0.1", lun).empty());
+    const char* of_tgt = "0.0.1.scsi-360000000000000000e00000000010001";
+    CHECK_FALSE(places_on("iscsi: san\n\tportal 127.0.0.1", of_tgt).empty());
 }
 
 TEST_CASE("evidence: any other volume of a plugin keeps its guest on its node") {

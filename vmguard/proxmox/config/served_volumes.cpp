@@ -39,6 +39,8 @@ std::vector<std::string> servers_of(const Keys& storage) {
 /// A WWID in its EUI or NAA form, a global ID of StorPool, or a random name of LINSTOR.
 bool has_unique_name(const std::string& type, const std::string& volume) {
     const auto is = [&](const char* form) { return ::fnmatch(form, volume.c_str(), 0) == 0; };
+    // By default tgt numbers its LUNs alike on every machine.
+    if (is("*-360000000000000000e*")) return false;
     if (type == "iscsi") return is("*.scsi-[23]*") || is("*.dm-uuid-mpath-[23]*");
     if (type == "storpool") return is("*-sp-*.*.*.*");
     return type == "drbd" && is("pm-????????_*");
