@@ -73,7 +73,7 @@ GuardedVm as_drifted_on(const AgreedMember& author, GuardedVm vm) {
 }  // namespace
 
 /// The author cannot run the VM now, or has not seen the end of its block job either. That excuses
-/// such a job, disks that no other node has, and an author that no level can prove off.
+/// such a job, disks that no other node has, and a lost author that no level can prove off.
 bool OutageCauses::awaits_author_of_note(const GuardedVm& vm) const {
     const auto note = binding_note(world_, vm);
     if (!note) return false;
@@ -89,6 +89,10 @@ bool OutageCauses::awaits_author_of_note(const GuardedVm& vm) const {
         has_place =
             has_place || (can_run(host) && disks_at(world_, host, note->images) == Disks::answer);
     if (!has_place) return true;
+    // An author that is heard can say itself that the guest has ended.
+    if (truth_.is_in_quorum(note->author) && world_.host(note->author).guard() != nullptr &&
+        guests_.of(vm.uuid).at[note->author].had_process != world_.now())
+        return false;
     const AgreedMember* author = unproven_author(world_, state_, *note);
     return author != nullptr &&
            cause_of_proof(as_drifted_on(*author, vm), note->author).has_value();
