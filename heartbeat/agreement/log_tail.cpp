@@ -2,7 +2,6 @@
 
 #include "heartbeat/agreement/levels.hpp"
 #include "heartbeat/core/cluster/cluster_rules.hpp"
-#include "heartbeat/core/cluster/cut_off_rules.hpp"
 #include "heartbeat/core/cluster/departure_rules.hpp"
 #include "heartbeat/core/cluster/fence_rules.hpp"
 #include "heartbeat/core/cluster/self_fencing_rules.hpp"
@@ -19,7 +18,7 @@ KnownCondemnation::Stage stage_of(const Condemnation& condemnation) {
                                            : KnownCondemnation::Stage::held;
 }
 
-KnownCondemnation condemnation_of(const ClusterState& state, const AgreedMember& member) {
+KnownCondemnation condemnation_of(const AgreedMember& member, Duration margin) {
     const Condemnation& condemnation = *member.condemnation;
     KnownCondemnation known{.member = member.id,
                             .incarnation = condemnation.incarnation,
@@ -28,10 +27,8 @@ KnownCondemnation condemnation_of(const ClusterState& state, const AgreedMember&
                             .receipt = condemnation.receipt,
                             .cause = condemnation.cause};
     if (!can_self_fence(member)) return known;
-    if (known.receipt == Receipt::storage_cut && !awaits_reset_after_cut(state, member))
-        return known;
-    known.self_fence_wait = self_fence_wait(*member.self_fencing, state.timing.margin);
-    known.reset_wait = reset_wait(*member.self_fencing, state.timing.margin);
+    known.self_fence_wait = self_fence_wait(*member.self_fencing, margin);
+    known.reset_wait = reset_wait(*member.self_fencing, margin);
     return known;
 }
 
@@ -89,7 +86,8 @@ LedgerView LogTail::view(const Replica& replica) const {
     view.voters_settled = replica.voters_settled();
     view.may_send_beats = !replica.is_on_another_machine();
     for (const AgreedMember& member : state.members) {
-        if (member.condemnation) view.condemned.push_back(condemnation_of(state, member));
+        if (member.condemnation)
+            view.condemned.push_back(condemnation_of(member, state.timing.margin));
         view.boots.push_back({member.id, member.incarnation, member.boot_tag,
                               has_departed(state, member), hang_limit(state, member)});
     }

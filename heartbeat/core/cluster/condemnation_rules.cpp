@@ -271,8 +271,7 @@ EntryRefusal self_fence_elapsed(ClusterState& state, const SelfFenceElapsed& ela
     AgreedMember* member = state.member(elapsed.member);
     Condemnation* current = current_condemnation(member, elapsed.condemnation);
     if (current == nullptr) return Refusal::no_condemnation;
-    if (current->receipt != Receipt::none && !awaits_reset_after_cut(state, *member))
-        return Refusal::already;
+    if (current->receipt != Receipt::none) return Refusal::already;
     if (!can_self_fence(*member)) return Refusal::no_self_fencing;
     if (state.level >= 5 && !owns_any(state, member->id) &&
         may_keep_running_behind_cut(state, *member))

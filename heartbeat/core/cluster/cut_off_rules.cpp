@@ -18,22 +18,11 @@ bool has_only_a_cut(const ClusterState& state, const AgreedMember& member) {
 
 }  // namespace
 
-bool accepts_watchdog_alone(const FenceTopology& plan) {
-    return plan.levels.empty() || std::ranges::any_of(plan.levels, [](const FenceLevel& level) {
-               return level.size() == 1 && has_self_fencing(level);
-           });
-}
-
 bool may_keep_running_behind_cut(const ClusterState& state, const AgreedMember& member) {
     return std::ranges::any_of(state.vms.list, [&](const GuardedVm& vm) {
         return vm.settings.on_isolation == OnIsolation::keep_running &&
                are_disks_fenced(member.condemnation->fenced_storages, vm);
     });
-}
-
-bool awaits_reset_after_cut(const ClusterState& state, const AgreedMember& member) {
-    return has_only_a_cut(state, member) && accepts_watchdog_alone(member.fence) &&
-           !may_keep_running_behind_cut(state, member);
 }
 
 bool can_power_off_after_cut(const ClusterState& state, const AgreedMember& member) {
@@ -44,7 +33,7 @@ bool can_power_off_after_cut(const ClusterState& state, const AgreedMember& memb
 }
 
 bool may_resume_fencing(const ClusterState& state, const AgreedMember& member) {
-    return can_power_off_after_cut(state, member) && state.armed == Armed::yes &&
+    return has_only_a_cut(state, member) && state.armed == Armed::yes &&
            !is_exempt_from_fencing(state, member);
 }
 

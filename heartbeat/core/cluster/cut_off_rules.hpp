@@ -8,25 +8,19 @@
 
 namespace inquest {
 
-/// True if the plan has no fence levels, or one with the watchdog alone.
-bool accepts_watchdog_alone(const FenceTopology& plan);
-
 /// The condemned machine may not know of the plan that has ended a VM's `keep-running`.
 bool may_keep_running_behind_cut(const ClusterState& state, const AgreedMember& member);
-
-/// True if the end of the node's lease and watchdog would replace the cut as its receipt.
-bool awaits_reset_after_cut(const ClusterState& state, const AgreedMember& member);
 
 /// True if the node is only cut off, and one of its fence levels can power it off.
 bool can_power_off_after_cut(const ClusterState& state, const AgreedMember& member);
 
-/// The same without a person's request. The owner of a VM that waits for the node asks for that
-/// with a HoldSet that names no hold.
+/// True if the owner of a VM that waits for the node may ask for a better proof. It does so with a
+/// HoldSet that names no hold.
 bool may_resume_fencing(const ClusterState& state, const AgreedMember& member);
 
-/// Takes the receipt back, so that the other fence levels follow, as after a cut that has not
-/// covered all VMs. The cut stays, and so does the freedom of the VMs that it has freed.
-/// Pre: can_power_off_after_cut().
+/// Takes the receipt back, as after a cut that has not covered all VMs: another fence level, the
+/// watchdog or the node's own word may follow. The cut stays, and the VMs that it has freed stay
+/// free.
 void resume_fencing(ClusterState& state, AgreedMember& member);
 
 }  // namespace inquest

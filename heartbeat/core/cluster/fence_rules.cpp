@@ -1,7 +1,6 @@
 #include "heartbeat/core/cluster/fence_rules.hpp"
 
 #include "heartbeat/core/cluster/contradiction_rules.hpp"
-#include "heartbeat/core/cluster/cut_off_rules.hpp"
 #include "heartbeat/core/cluster/fence_planning.hpp"
 #include "heartbeat/core/cluster/former_contradictions.hpp"
 #include "heartbeat/core/cluster/handover_rules.hpp"
@@ -414,7 +413,12 @@ EntryRefusal expire_attempt(const ClusterState& state, Condemnation& condemnatio
 
 bool record_self_fence(const ClusterState& state, const AgreedMember& member,
                        Condemnation& condemnation) {
-    if (accepts_watchdog_alone(member.fence)) {
+    const auto& levels = member.fence.levels;
+    const bool enough =
+        levels.empty() || std::any_of(levels.begin(), levels.end(), [](auto& fence_level) {
+            return fence_level.size() == 1 && has_self_fencing(fence_level);
+        });
+    if (enough) {
         condemnation.receipt = Receipt::self_fence_elapsed;
         return true;
     }

@@ -23,8 +23,7 @@ void Node::note_grant(std::size_t index, const std::optional<Grant>& grant) {
 
 /// The most that is left of the wait, counted from the commit; nullopt if waiting proves nothing.
 std::optional<Duration> Node::self_fence_left(const KnownCondemnation& known, Instant now) const {
-    const bool may_be_on = awaits_receipt(known.stage) || known.receipt == Receipt::storage_cut;
-    if (!may_be_on || !known.self_fence_wait) return std::nullopt;
+    if (!awaits_receipt(known.stage) || !known.self_fence_wait) return std::nullopt;
     const std::optional<Duration> waited = stopwatches_.elapsed(known.index, clock_sample(now));
     return std::max(Duration::zero(), *known.self_fence_wait - waited.value_or(Duration::zero()));
 }

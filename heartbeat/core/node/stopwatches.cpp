@@ -7,6 +7,7 @@ namespace inquest {
 void Stopwatches::update_from(const LedgerView& update) {
     FixedVector<Running, members_max> wanted;
     for (const KnownCondemnation& known : update.condemned) {
+        // The receipt of a cut may be taken back.
         if (!awaits_receipt(known.stage) && known.receipt != Receipt::storage_cut) continue;
         const Running* running = find(known.index);
         wanted.push_back(running != nullptr ? *running : Running{known.index, {}});

@@ -253,18 +253,20 @@ TEST_CASE("machines: another one takes the name over when nothing is left on the
     CHECK(guests.told.state.member(id(3))->machine == MachineId(8));
 }
 
-TEST_CASE("level 5: the watchdog's time follows a storage cut") {
-    const auto receipt_after_wait = [](Level level, std::initializer_list<const char*> levels) {
+TEST_CASE("level 5: the watchdog's time follows a storage cut only where a VM waits for it") {
+    const auto receipt_after_wait = [](Level level, bool is_awaited) {
         VmsTold guests(3, level);
         guests.accept(FenceDeviceSet{san_that_covers({"rbd:vms"})});
         run_on(guests, 1, {"rbd:vms"});
-        cut_off(guests, levels);
-        guests.tell(SelfFenceElapsed{id(3), condemnation(guests.told).index, 1h});
+        cut_off(guests, {"san", "self"});
+        const std::uint64_t index = condemnation(guests.told).index;
+        if (is_awaited) guests.tell(HoldSet{id(3), index, Hold::none});
+        guests.tell(SelfFenceElapsed{id(3), index, 1h});
         return condemnation(guests.told).receipt;
     };
-    CHECK(receipt_after_wait(4, {"san", "self"}) == Receipt::storage_cut);
-    CHECK(receipt_after_wait(5, {"san"}) == Receipt::storage_cut);
-    CHECK(receipt_after_wait(5, {"san", "self"}) == Receipt::self_fence_elapsed);
+    CHECK(receipt_after_wait(4, true) == Receipt::storage_cut);
+    CHECK(receipt_after_wait(5, false) == Receipt::storage_cut);
+    CHECK(receipt_after_wait(5, true) == Receipt::self_fence_elapsed);
 }
 
 TEST_CASE("machines: a storage cut does not admit another one") {
