@@ -22,13 +22,6 @@ int probe_rank(const FenceContext& context, MemberId by, MemberId target,
     return 1;
 }
 
-/// How often that fence level has been tried. Below cluster level 3 the state has only the total.
-std::size_t tries_of(const ClusterState& state, const AgreedMember& target,
-                     std::size_t fence_level) {
-    if (state.level >= 3) return target.condemnation->tries[fence_level];
-    return target.condemnation->attempts;
-}
-
 /// Each try of a fence level goes to the next member, since a device that fails from one place may
 /// work from another. Members with a good probe come first.
 MemberId choose_executor(const FenceDevice& device, MemberId target, const FenceContext& context,
@@ -85,7 +78,7 @@ std::optional<FenceBegun> begin(const ClusterState& state, const AgreedMember& t
         const FenceDevice* device = state.device(part.device);
         if (device == nullptr) return std::nullopt;
         begun.by.push_back(
-            choose_executor(*device, target.id, context, tries_of(state, target, fence_level)));
+            choose_executor(*device, target.id, context, target.condemnation->tries[fence_level]));
         if (begun.by.back() == no_member_id) return std::nullopt;
     }
     if (begun.by.empty()) return std::nullopt;
@@ -128,9 +121,7 @@ int rounds_of(const AgreedMember& target) {
 }
 
 /// `inquest fence off` takes the levels in turn, so that no order outlasts the command.
-bool levels_overlap(const ClusterState& state, const Condemnation& condemnation) {
-    return state.level >= 3 && condemnation.requested_by.empty();
-}
+bool levels_overlap(const Condemnation& condemnation) { return condemnation.requested_by.empty(); }
 
 Duration age_of(const Condemnation& condemnation, const FenceAttempt& attempt,
                 const FenceWaits& waits) {
@@ -175,7 +166,7 @@ std::optional<FenceBegun> overtake(const ClusterState& state, const AgreedMember
                                    const FenceContext& context, const FenceWaits& waits) {
     const Condemnation& condemnation = *target.condemnation;
     const FenceAttempt& furthest = furthest_attempt(condemnation);
-    if (!levels_overlap(state, condemnation) || !owns_any(state, target.id) ||
+    if (!levels_overlap(condemnation) || !owns_any(state, target.id) ||
         !is_silent(state, condemnation, furthest, context, waits))
         return std::nullopt;
     for (auto next = begin_at(state, target, context, furthest.fence_level + std::size_t{1}); next;
@@ -234,7 +225,7 @@ bool is_round_over(const ClusterState& state, const AgreedMember& target,
 /// A node that is heard is acquitted if its open orders fail, so no further one is given meanwhile.
 bool may_yet_be_acquitted(const ClusterState& state, const Condemnation& condemnation,
                           const FenceContext& context, const FenceWaits& waits) {
-    if (!levels_overlap(state, condemnation) || !context.is_target_heard) return false;
+    if (!levels_overlap(condemnation) || !context.is_target_heard) return false;
     const auto all = attempts_of(condemnation);
     return std::any_of(all.begin(), all.end(), [&](const FenceAttempt* attempt) {
         return awaits_device(*attempt) &&
@@ -282,9 +273,7 @@ std::optional<OpenOrder> order_after_receipt(const ClusterState& state,
 
 bool is_receipt_needed(const ClusterState& state, const AgreedMember& member) {
     const Condemnation& current = *member.condemnation;
-    // At cluster level 0, `inquest fence off` cannot fence a condemned node later.
-    if (state.level < 1 || !current.requested_by.empty() || !current.fenced_storages.empty())
-        return true;
+    if (!current.requested_by.empty() || !current.fenced_storages.empty()) return true;
     // After a false fence the node may run second copies, although it owns nothing.
     if (!current.freed_vms.empty()) return true;
     return owns_any(state, member.id) || awaits_device(current);
@@ -327,8 +316,8 @@ std::optional<FenceBegun> next_fence(const ClusterState& state, const AgreedMemb
     if (!condemnation.attempt) return first_attempt(state, target, context, waits);
     if (may_yet_be_acquitted(state, condemnation, context, waits)) return std::nullopt;
     if (auto next = next_in_round(state, target, context, waits)) {
-        next->keeps_others = levels_overlap(state, condemnation) &&
-                             has_open_attempt_beside(target, next->fence_level);
+        next->keeps_others =
+            levels_overlap(condemnation) && has_open_attempt_beside(target, next->fence_level);
         return next;
     }
     if (!is_round_over(state, target, context, waits)) return std::nullopt;

@@ -89,7 +89,6 @@ std::optional<Duration> hang_limit(const ClusterState& state, const AgreedMember
 Duration self_fence_time(const ClusterState& state, const SelfFencing& terms) {
     const Timing& timing = state.timing;
     const Duration wait = self_fence_wait(terms, timing.margin);
-    if (state.level < 3) return timing.condemn_after + wait;
     return std::max(wait, timing.condemn_after + reset_wait(terms, timing.margin));
 }
 
