@@ -22,6 +22,8 @@ constexpr Duration dating_takes = std::chrono::seconds(3);
 bool is_unexplained(const ClusterState& state, const AgreedMember& condemned) {
     const Condemnation& stands = *condemned.condemnation;
     if (stands.cause == Cause::lost_storage) return false;
+    // A cut that has freed all its VMs counts, also while a better proof is sought.
+    if (!stands.fenced_storages.empty() && !owns_any(state, condemned.id)) return false;
     const bool went_alone = stands.hold == Hold::none || stands.hold == Hold::storm;
     const bool is_exempt_from_fencing =
         went_alone && !state.devices.empty() && !is_receipt_needed(state, condemned);
