@@ -23,7 +23,10 @@ void await_guard_start(const Session& session) {
 
 void tell_migration_tests(const Session& session) {
     for (const api::Check& check : migration_checks(tested_migration_report(session.command))) {
-        const std::string remedy = clean(check.remedy);
+        // In `inquest doctor`, the health list gives the remedy for a dead path.
+        const std::string remedy =
+            clean(check.code == "path-down" ? "repair " + check.subject + ": see `inquest paths`"
+                                            : check.remedy);
         tell("Live migration: " + check.what + (remedy.empty() ? "" : "; " + remedy) + ".");
     }
 }
