@@ -120,7 +120,8 @@ tl::expected<ActionRequest, ActionError> follow_note(const DriverTraits& format,
         if (!read.disks.empty() && std::ranges::count(start.ready_peers, read.node) > 0)
             return tl::unexpected(
                 ActionError{ActionError::Kind::wrong_disk, "its newest disks are on " + read.node});
-        if (!read.disks.empty() && !is_own && is_last && found == read.disks)
+        const bool is_condemned = std::ranges::count(start.condemned_nodes, read.node) > 0;
+        if (!read.disks.empty() && is_condemned && is_last && found == read.disks)
             return tl::unexpected(
                 ActionError{ActionError::Kind::outdated, wire::awaited_node_reason(read.node)});
         return tl::unexpected(

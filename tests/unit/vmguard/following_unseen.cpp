@@ -16,7 +16,8 @@ tl::expected<ActionRequest, ActionError> next_start(
                         .disks = host.duty.disks,
                         .note_owner = NoteOwner{web, 0, node, epoch},
                         .ready_peers = ready_peers,
-                        .off_nodes = off},
+                        .off_nodes = off,
+                        .condemned_nodes = {"n1"}},
                        host.note, identity_of);
 }
 
