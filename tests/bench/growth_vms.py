@@ -15,7 +15,7 @@ from laboratory import Lab
 from pair import LAB
 from plan import Plan
 from results import Results
-from scale import DEFINITION, DEVICES, GUARD, guard_at
+from scale import DEFINITION, DEVICES, guard_at
 from watchdog import inside
 from watching import daemon, memory_mb, processor_seconds, wait_until
 
@@ -58,7 +58,7 @@ class Hosts:
         for name in names:
             self.guards[node].domains[name] = Domain(DEFINITION.format(name, DEVICES), running=True)
             wait_until(lambda: asking.ask("domain", vm=name).get("whole"), 30, name, 0.001)
-            while asking.agree({**GUARD, "vm": name}).get("more"):
+            while asking.agree({"kind": "vm-guard", "vm": name, "options": {}}).get("more"):
                 continue
 
     def wait_for_vms(self) -> None:

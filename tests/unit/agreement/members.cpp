@@ -196,7 +196,7 @@ TEST_CASE("agreement: a member knows how far its clock of day is from the coordi
 TEST_CASE("agreement: the last vote is not given up") {
     AgreementWorld world(8);
     world.grow_to(1);
-    CHECK(world.fate(world.ask(id(1), Removed{id(1), key(2)})) == "refused: last-member");
+    CHECK(world.fate(world.ask(id(1), Removed{id(1), key(2)})) == "last-member");
     AgreedMember silent = newcomer(2);
     silent.may_vote = Vote::no;
     CHECK(world.fate(world.ask(id(1), Invited{silent})) == "accepted");

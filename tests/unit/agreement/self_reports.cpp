@@ -121,6 +121,7 @@ TEST_CASE("introduction: what a boot says of its watchdog, and of its guests onc
     for (const Row& row : rows) {
         CAPTURE(row.why);
         ClusterState state = state_with_boot();
+        state.armed = Armed::yes;
         OwnStatus oneself = second();
         row.change(state, oneself);
         const auto said = next_self_report(state, oneself);

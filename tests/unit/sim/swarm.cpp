@@ -55,8 +55,10 @@ TEST_CASE("drawn clusters are sound, and every verb of the world comes up") {
         CHECK(scenario.events.back().when == scenario.length);
     }
     CHECK(sizes == std::set<std::size_t>{3, 4, 5, 6, 7});
-    // All but the two questions, and devices that lie: nothing can be kept with those.
-    CHECK(verbs.size() == static_cast<std::size_t>(Verb::end) + 1 - 3);
+    // All but the two questions, and devices that lie: nothing can be kept with those. Only a
+    // story takes the emulator away.
+    CHECK_FALSE(verbs.contains(Verb::emulator));
+    CHECK(verbs.size() == static_cast<std::size_t>(Verb::end) + 1 - 4);
 }
 
 TEST_CASE("half of the worlds are three or four nodes of Proxmox VE with Ceph and a bond") {
