@@ -76,9 +76,13 @@ void add_subnet_managers(const api::Paths& paths, api::Checks& checks) {
 }
 
 /// inquestd has read node.toml at its start, and does not know of a later `trusted_because`.
-void advise_reboot_for_trust(api::Checks& checks) {
+void advise_reboot_for_trust(const Command& command, const api::Status& status,
+                             api::Checks& checks) {
+    const auto host = config::read_folder(command.etc);
+    if (!host || !is_trusted_after_reboot(*host, status)) return;
     for (api::Check& check : checks) {
-        if (check.name == "watchdog" && check.state == api::Check::warning)
+        const bool is_own = check.name == "watchdog" || check.subject == status.node;
+        if (is_own && check.is_fault() && check.code == "power-cut-no-failover")
             check.remedy =
                 "reboot the node in maintenance mode: its watchdog is trusted from the next boot";
     }
@@ -115,7 +119,6 @@ void add_checks_with_daemon(const Command& command, const health::Answers& answe
     const api::Status& status = answers.status;
     add_listener_check(command.etc, checks);
     if (const auto host = config::read_folder(command.etc)) {
-        if (is_trusted_after_reboot(*host, status)) advise_reboot_for_trust(checks);
         add_rows(checks, false_power_offs(status, host->cluster.devices));
         add_rows(checks, bmc_loss_warnings(*host, status));
         add_rows(checks, missing_member_checks(hosts_of_guests(host->cluster)));
@@ -185,6 +188,8 @@ wire::Exit run_doctor(const Command& command) {
     add_rows(checks, doctor.checks);
     if (answers) add_checks_with_daemon(command, *answers, checks);
     add_rows(checks, watchdog_checks(command.etc, command.state));
+    // A probe may have waited long for another node.
+    if (answers) answers = health::ask_all(command.run);
     const api::Status status = answers ? api::Status(answers->status) : api::Status{};
     complete_codes(checks, status);
 
@@ -194,6 +199,7 @@ wire::Exit run_doctor(const Command& command) {
                 : health::assess_silence(node, wall_phrase(wall_now()), answers.error().error);
     const api::Health& list = assessment.list;
     doctor.checks = health::judged_checks(std::move(checks), status, assessment);
+    advise_reboot_for_trust(command, status, doctor.checks);
     if (command.json)
         print(doctor_json(doctor, list));
     else if (!command.life.guided)

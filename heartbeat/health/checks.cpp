@@ -15,6 +15,9 @@
 namespace inquest::health {
 namespace {
 
+/// inquestd's rows of this code have remedies of their own, for a node that other levels protect.
+constexpr std::string_view power_cut = "power-cut-no-failover";
+
 /// The probe of a path sees only this node's end of it.
 void add_silent_peers(const api::Status& status, api::Check& check) {
     constexpr std::string_view prefix = "path ";
@@ -29,23 +32,24 @@ void add_silent_peers(const api::Status& status, api::Check& check) {
 }
 
 /// A row knows only that a node is missing; the list knows the stage, and whether it is planned.
-bool is_row_of(const api::Check& check, const Finding& finding) {
-    if (check.subject != finding.subject) return false;
+bool is_row_of(const api::Check& check, const Finding& finding, const std::string& self) {
+    const bool is_own_watchdog = check.name == "watchdog" && check.code == power_cut;
+    if ((is_own_watchdog ? self : check.subject) != finding.subject) return false;
     return check.code == "node-lost" ? (row_of(finding).is & away) != 0
                                      : check.code == finding.code;
 }
 
 void take_remedy(api::Check& check, const api::Item& item, const std::string& self) {
-    const bool is_item = is_row_of(check, item);
+    const bool is_item = is_row_of(check, item, self);
     const auto effect = std::ranges::find_if(
-        item.effects, [&](const Finding& one) { return is_row_of(check, one); });
+        item.effects, [&](const Finding& one) { return is_row_of(check, one, self); });
     if (!is_item && effect == item.effects.end()) return;
     const Finding& finding = is_item ? item : *effect;
     const Causes kinds = row_of(item).is;
     check.code = finding.code;
     if (((kinds & away) != 0 && item.node != self) || ((kinds & cut) != 0 && !is_item))
         check.remedy = fmt::format("{}; see {} in `inquest health`", item.what, item.code);
-    else if (check.remedy.empty())
+    else if (check.remedy.empty() || check.code == power_cut)
         check.remedy = finding.remedy;
 }
 

@@ -32,7 +32,20 @@ bool is_contradicted(const api::Status& status, const std::string& node) {
     return std::ranges::count(status.contradicted, node, &api::ContradictedDevice::node) > 0;
 }
 
-std::string repair_remedy(const std::string& node) {
+/// A node whose inquest-fenced is stopped has not asked the device at all.
+std::string repair_remedy(const api::Status& status, const std::string& node) {
+    std::set<std::string> stopped;
+    bool has_device_failed = false;
+    for (const api::FenceProbe& probe : status.fence) {
+        if (probe.node != node || !has_failed(probe) || !is_current(status, probe)) continue;
+        if (probe.why.find("inquest-fenced is not listening") == std::string::npos)
+            has_device_failed = true;
+        else
+            stopped.insert(probe.from);
+    }
+    if (!has_device_failed && !stopped.empty())
+        return "Run `systemctl start inquest-fenced` on " +
+               listing({stopped.begin(), stopped.end()}) + ". Inquest tries again each minute.";
     return "Inquest tries again each minute. Check the device's power, network and password. Then "
            "run `inquest fence test " +
            node + "` on another node. `inquest fence status` shows the result of each node.";
@@ -68,7 +81,7 @@ void check_probes(const api::Status& status, Raised& raise) {
                                       .node = node,
                                       .what = "the fence device " + device + " does not work",
                                       .cause = device_failures(status, node, device),
-                                      .remedy = repair_remedy(node)});
+                                      .remedy = repair_remedy(status, node)});
         if (probers.contains(status.node)) raise.show_last("fencing");
     }
     for (Finding& finding : devices_saying_off(status)) raise.all.push_back(std::move(finding));
@@ -117,7 +130,7 @@ void check_levels(const Replies& replies, const api::Fenceable& one, Raised& rai
                   .cause = why + (failures.empty() ? "" : "; " + failures),
                   .remedy = failures.empty() ? "Run `inquest setup` on " + node +
                                                    ", and give it a BMC or a trusted watchdog."
-                                             : repair_remedy(node)});
+                                             : repair_remedy(replies.status, node)});
         // A device that fails has its own row, and so has a watchdog that is not open.
         const api::Room* room = find_room(replies.vms, node);
         if (one.state == FenceReadiness::unplanned && room != nullptr && room->enforces)
@@ -131,7 +144,7 @@ void check_levels(const Replies& replies, const api::Fenceable& one, Raised& rai
     why = why_unfenced(replies, node, api::ForecastFault::power_and_bmc);
     if (!why.empty())
         raise.on(node, "power-cut-no-failover",
-                 {.what = "a power cut of " + node + " would leave its VMs down",
+                 {.what = "if " + node + " loses power together with its BMC, its VMs stay down",
                   .cause = "then " + why,
                   .remedy = power_cut_remedy(node)});
 }
@@ -140,8 +153,8 @@ void check_levels(const Replies& replies, const api::Fenceable& one, Raised& rai
 
 std::string power_cut_remedy(const std::string& nodes) {
     return "Run `inquest setup` on " + nodes +
-           ", choose the board's watchdog, and reboot in maintenance mode. Or add a storage cut or "
-           "a power strip to the fencing levels.";
+           ". If it offers that, choose the board's watchdog or trust watchdog-mux, and reboot in "
+           "maintenance mode. Or add a storage cut or a power strip to the fencing levels.";
 }
 
 std::vector<Finding> devices_saying_off(const api::Status& status) {

@@ -86,9 +86,11 @@ api::Checks bmc_loss_warnings(const config::HostConfig& host, const api::Status&
     }
     api::Checks warnings;
     if (is_trusted_after_reboot(host, status) &&
-        std::erase(untrusted, host.member(host.self).name) > 0)
+        std::erase(untrusted, host.member(host.self).name) > 0) {
         warnings.push_back(stay_down({host.member(host.self).name},
                                      "its watchdog is trusted only from the next boot"));
+        warnings.back().remedy = "Reboot the node in maintenance mode.";
+    }
     if (!untrusted.empty()) warnings.push_back(stay_down(untrusted, "its watchdog is not trusted"));
     if (!without_level.empty())
         warnings.push_back(stay_down(without_level, "no fencing level works without the BMC"));

@@ -45,6 +45,17 @@ void merge_checked(std::vector<api::Finding>& all, api::Finding finding) {
     }
 }
 
+/// cluster.toml does not say who is only invited. Such a node gets its levels from its own setup.
+void excuse_invited(api::Check& check, const api::Status& status) {
+    for (const api::Peer& peer : status.peers) {
+        if (peer.standing != api::Standing::invited ||
+            check.what.find("nothing switches " + peer.name + " off") == std::string::npos)
+            continue;
+        check.state = api::Check::skipped;
+        check.remedy = peer.name + " has not joined; `inquest setup` there sets its levels";
+    }
+}
+
 }  // namespace
 
 void complete_codes(api::Checks& checks, const api::Status& status) {
@@ -53,6 +64,7 @@ void complete_codes(api::Checks& checks, const api::Status& status) {
                peer.standing != api::Standing::invited;
     });
     for (api::Check& check : checks) {
+        excuse_invited(check, status);
         if (!check.is_fault()) continue;
         const bool has_failed = check.state == api::Check::failed;
         if (check.code.empty()) check.code = has_failed ? "check-failed" : "check-advice";

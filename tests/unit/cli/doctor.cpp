@@ -24,6 +24,16 @@ api::Item item_on(const std::string& node, health::Code code) {
     return {health::finding_of(code, {.subject = node, .node = node, .what = node + " is away"})};
 }
 
+TEST_CASE("doctor: a node that is only invited needs no levels yet") {
+    const api::Checks checks{{"configuration", Check::warning,
+                              "nothing switches n2 off, though others have levels", "add them"}};
+    api::Status status;
+    status.peers.emplace_back().name = "n2";
+    CHECK(reported(checks, status).size() == 1);
+    status.peers[0].standing = api::Standing::invited;
+    CHECK(reported(checks, status).empty());
+}
+
 TEST_CASE("doctor: its table is cleaned, and an unknown state is a warning") {
     auto doctor = *api::parse<api::Doctor>(R"({"checks":[{"name":"memory","state":"odd",
         "remedy":"raise LimitMEMLOCK"}],"refused":{"mac":3,"magic":0}})");

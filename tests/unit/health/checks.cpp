@@ -160,6 +160,25 @@ TEST_CASE("checks: the fact of a probe gets the remedy of its item, also without
     expect_one_remedy(folder, "storage-uncovered", "");
 }
 
+TEST_CASE("checks: the rows of an untrusted watchdog have the remedy of the power cut") {
+    NodeView view;
+    const api::Checks probes{
+        {"watchdog", Check::warning, "", "own", "power-cut-no-failover"},
+        {"failover of n1", Check::warning, "", "own", "power-cut-no-failover", "n1"}};
+    for (const Check& row : rows_of(view, probes)) CHECK(row.remedy == "own");
+    view.vms.forecast[0].faults[1].why_unfenced = "its watchdog is not trusted";
+    view.after();
+    for (const Check& row : judged_checks(probes, view.status, view.after(1min)))
+        CHECK(row.remedy == power_cut_remedy("n1"));
+}
+
+TEST_CASE("checks: a device is not blamed for a stopped inquest-fenced") {
+    NodeView view;
+    view.status.fence[0].ready = false;
+    view.status.fence[0].why = "inquest-fenced is not listening on fenced.sock: start it";
+    CHECK(rows_of(view).at(0).remedy.starts_with("Run `systemctl start inquest-fenced` on n1."));
+}
+
 TEST_CASE("checks: a row points to the item of its missing node") {
     NodeView view;
     view.n3().verdict = Verdict::left;
