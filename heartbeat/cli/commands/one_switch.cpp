@@ -1,5 +1,8 @@
 #include "heartbeat/cli/commands/one_switch.hpp"
 
+#include <algorithm>
+#include <cstddef>
+#include <map>
 #include <set>
 
 namespace inquest::cli {
@@ -9,9 +12,17 @@ bool may_span_switches(const std::string& fate) {
 }
 
 bool has_one_switch(const ClusterState& state) {
+    std::map<std::size_t, int> ends;  // by path
+    int ends_min = 0;
+    for (const AgreedMember& member : state.members) {
+        for (const PathAddress& one : member.addresses)
+            ends_min = std::max(ends_min, std::min(++ends[one.path.value], 2));
+    }
     std::set<std::string> fates;
-    for (const AgreedPath& path : state.paths) {
-        if (path.admin == Switched::on) fates.insert(path.fate);
+    for (std::size_t index = 0; index < state.paths.size(); ++index) {
+        // A path that only one of several members has carries no heartbeats.
+        const AgreedPath& path = state.paths[index];
+        if (path.admin == Switched::on && ends[index] >= ends_min) fates.insert(path.fate);
     }
     return fates.size() == 1 && !may_span_switches(*fates.begin());
 }

@@ -16,7 +16,7 @@ Names lines_in(const std::string& output) {
     Names lines;
     std::istringstream stream(output);
     for (std::string one; std::getline(stream, one);) {
-        if (!one.empty()) lines.push_back(one);
+        if (one.find_first_not_of(' ') != std::string::npos) lines.push_back(one);
     }
     return lines;
 }
@@ -32,7 +32,8 @@ bool is_warning(const std::string& said) {
     return std::ranges::any_of(leads, [&](const char* lead) { return said.starts_with(lead); });
 }
 
-/// A paragraph on standard output is wrapped, and ends with a full stop.
+/// A warning is wrapped. On standard output it ends with a full stop; on standard error its further
+/// lines are indented.
 void show_warnings(const std::string& node, const remote::Outcome& outcome) {
     std::string warning;
     for (const std::string& said : lines_in(outcome.output)) {
@@ -41,7 +42,14 @@ void show_warnings(const std::string& node, const remote::Outcome& outcome) {
         if (said.ends_with('.')) show_from(node, std::exchange(warning, ""));
     }
     if (!warning.empty()) show_from(node, warning);
+    Names paragraphs;
     for (const std::string& said : lines_in(outcome.errors)) {
+        if (said.starts_with(' ') && !paragraphs.empty())
+            paragraphs.back() += said.substr(said.find_first_not_of(' ') - 1);
+        else
+            paragraphs.push_back(said);
+    }
+    for (const std::string& said : paragraphs) {
         if (is_warning(said)) show_from(node, said);
     }
 }

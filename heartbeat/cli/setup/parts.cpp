@@ -6,6 +6,7 @@
 #include "heartbeat/cli/client/daemon_process.hpp"
 #include "heartbeat/cli/client/terminal.hpp"
 #include "heartbeat/cli/client/waiting.hpp"
+#include "heartbeat/cli/commands/bmc_loss.hpp"
 #include "heartbeat/cli/commands/fence_retry.hpp"
 #include "heartbeat/cli/commands/notify.hpp"
 #include "heartbeat/cli/setup/plan/facts.hpp"
@@ -16,6 +17,7 @@
 #include "heartbeat/cli/text/forecast_text.hpp"
 #include "heartbeat/config/power_off_time.hpp"
 #include "heartbeat/core/cluster/token_rules.hpp"
+#include "heartbeat/health/code.hpp"
 #include "heartbeat/health/host/asking.hpp"
 
 #include <algorithm>
@@ -166,10 +168,14 @@ void set_policy_and_arm(const Session& session) {
     arm_cluster(session);
 }
 
-/// Empty once the watchdogs are open, and the list is empty.
+/// Empty once the watchdogs are open, and the list has only what the configuration causes.
 std::string unsettled(const Session& session) {
     const health::Survey survey = must(health::survey(session.command.run));
-    if (!survey.list.findings.empty()) return "this to end: " + survey.list.findings.front().what;
+    const bool needs_bmcs = !bmc_loss_warnings(session.host(), survey.status).empty();
+    for (const api::Item& item : survey.list.findings) {
+        if (!needs_bmcs || !health::has_code(item, "power-cut-no-failover"))
+            return "this to end: " + item.what;
+    }
     const auto is_opening = [](const api::Peer& peer) {
         return peer.role != Role::witness && !peer.terms;
     };

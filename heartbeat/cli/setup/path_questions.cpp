@@ -6,7 +6,6 @@
 #include "heartbeat/cli/setup/steps/steps.hpp"
 #include "heartbeat/cli/text/screen.hpp"
 #include "heartbeat/cli/text/table.hpp"
-#include "heartbeat/config/address.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
 
 #include <fmt/format.h>
@@ -33,17 +32,6 @@ void ask_shared_disk(const Plan& plan, PlannedNode& node, const std::string& pat
     }
     node.addresses.emplace(path, free_slot(addresses_on(plan, path)));
     node.disks[path] = device;
-}
-
-Objection absent_address(const PlannedNode& node, const std::string& typed) {
-    const auto address = config::parse_address(typed);
-    if (!address || !config::is_ip(*address)) return std::nullopt;
-    Names own;
-    for (const Network& network : node.facts.networks) {
-        if (network.address == address->text) return std::nullopt;
-        if (!network.address.starts_with("dev:")) own.push_back(network.address);
-    }
-    return Error{node.name() + (own.empty() ? " has no network" : " has only " + listing(own))};
 }
 
 std::string proposed_address(const Plan& plan, const PlannedNode& node, const PlannedPath& path) {
@@ -110,9 +98,14 @@ void choose_paths(Plan& plan) {
         if (path.is_used && plan.nodes.front().addresses.contains(path.name))
             used.push_back(path.name);
     }
-    const auto check = [&](const std::string& typed) {
+    const auto check = [&](const std::string& typed) -> Objection {
         const auto chosen = chosen_paths(known, typed);
-        return chosen ? std::nullopt : Objection(Error{chosen.error()});
+        if (!chosen) return Error{chosen.error()};
+        for (const PathProposal& path : *chosen) {
+            if (auto absent = absent_address(plan.nodes.front(), path.plain_address()))
+                return absent;
+        }
+        return std::nullopt;
     };
     const auto chosen =
         chosen_paths(known, ask_user({"paths", "Paths to use", join(used, " "), check})).value();

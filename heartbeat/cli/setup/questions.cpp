@@ -172,6 +172,8 @@ void change_topic(Plan& plan, Topic topic, const ReachWitness& reach) {
                 "A node that is cut off from the others stops its VMs when its lease ends. A "
                 "failover by the watchdog waits that long. `inquest config push` sets any other "
                 "timing.");
+            if (!plan.is_first_setup())
+                return tell("The cluster has been armed, so setup no longer changes its timing.");
             return change_options(plan, topic);
         case Topic::witness: return ask_witness(plan, reach);
         case Topic::messages: return change_messages(plan);

@@ -135,6 +135,7 @@ void add_membership(const Session& session, const ClusterState& state, const net
 
 void add_networks(const Hardware& hardware, const std::vector<config::LocalAddress>& local,
                   Facts& facts) {
+    for (const config::LocalAddress& one : local) facts.addresses.push_back(one.address);
     for (const PathProposal& path : propose_paths(hardware)) {
         if (path.address.starts_with("slot-")) continue;
         const netmon::Link* link = hardware.network.link(path.device);

@@ -2,12 +2,24 @@
 
 #include "heartbeat/cli/setup/dialogue.hpp"
 #include "heartbeat/cli/setup/discovery.hpp"
+#include "heartbeat/cli/setup/plan/plan_paths.hpp"
 #include "heartbeat/cli/setup/plan/token_choices.hpp"
 #include "heartbeat/cli/setup/steps/steps.hpp"
+#include "heartbeat/config/here.hpp"
 #include "heartbeat/wire/bus/token_note.hpp"
 
 namespace inquest::cli::setup {
 namespace {
+
+/// The appliance takes its addresses from the token.
+Objection misplaced_token(const std::string& typed) {
+    const auto token = wire::decode_token(token_in(typed));
+    const auto local = config::addresses_here();
+    if (!token || !local || is_appliance()) return std::nullopt;
+    Names here;
+    for (const config::LocalAddress& one : *local) here.push_back(one.address);
+    return foreign_token(token->cluster, token->member, here);
+}
 
 /// Empty: this node creates a cluster, or is a member by now.
 std::string ask_token(const Session& session, Nodes& nodes) {
@@ -18,7 +30,12 @@ std::string ask_token(const Session& session, Nodes& nodes) {
         if (ask_user({"action", "Create a cluster, or join one? (create/join)"}) == "create")
             return "";
     }
-    const std::string typed = ask_user(token_question(standing == Standing::joining));
+    Question question = token_question(standing == Standing::joining);
+    question.check = [is_token = question.check](const std::string& answer) {
+        const Objection fault = is_token(answer);
+        return fault ? fault : misplaced_token(answer);
+    };
+    const std::string typed = ask_user(question);
     if (typed != "same") return token_in(typed);
     tell("Completing the join that has begun...");
     nodes.hosts.emplace("this node", remote::this_host("this node"));

@@ -42,9 +42,9 @@ def test_mistakes_and_ctrl_c(lab):
         login = login_at(bmc["n1"])
         screen = at_terminal(lab, "n1", {
             "Create": ["", "create"], **login, "Apply": ["1", "2", CTRL_C],
-            "of the cluster": ["My Cluster", "prod"], "Paths": ["eth9", "eth0"],
+            "of the cluster": ["My Cluster", "prod"], "Paths": ["eth9", "x=192.0.2.99", "eth0"],
         })
-        expect(screen.count("Not accepted") == 3 and "END=130" in screen, "three mistakes")
+        expect(screen.count("Not accepted") == 4 and "END=130" in screen, "four mistakes")
         expect(screen.count("ONE path only") == 1, "the plan says what one path costs")
         expect(not power.is_configured(lab.record(), "n1"), "a plan writes nothing")
         screen = at_terminal(lab, "n1", {
@@ -52,6 +52,7 @@ def test_mistakes_and_ctrl_c(lab):
             "nodes to invite": "n2", "n2 on lan-a": [address(lab, "n1"), address(lab, "n2")],
         })
         expect("FAILED" in screen and "n2 has not joined" in screen, "it says what is missing")
+        expect("nothing switches" not in screen, "an invited node needs no levels")
         (token,) = tokens_on(screen)
         kept = "/run/inquest/n2.token"
         expect(lab.must("n1", "cat", kept).out.strip() == token, "the token can be shown again")
@@ -63,6 +64,7 @@ def test_mistakes_and_ctrl_c(lab):
             "the other BMCs": ["wrong", PASSWORD],
         })
         expect("that is the address of bmc-n1" in screen, "a neighbour's BMC is refused")
+        expect("nothing switches" not in screen, "no earlier check has left false advice")
         expect("testing its paths" in screen, "the paths are tested")
         await_all(lab, "alive")
         expect(len(status(lab, "n1")["peers"][0]["paths"]) == 2, "n2 is on both paths")

@@ -9,8 +9,8 @@ namespace inquest::cli::setup {
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Network, name, address, netmask, fate, device, is_rdma,
                                    is_recommended, cards, panic_obstacle, remark)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Watchdog, name, counts, needs_trust, reset_seconds, timeouts)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Facts, name, cluster, id, obstacle, networks, disks, bmc,
-                                   watchdog, watchdogs, features, firewall, missing_packages,
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Facts, name, cluster, id, obstacle, networks, addresses, disks,
+                                   bmc, watchdog, watchdogs, features, firewall, missing_packages,
                                    fence_secrets, notify_secrets, corosync_wait_ms, is_virtual,
                                    has_kdump, bears_short_lease, has_ceph_monitor, has_mailer,
                                    has_migration_network, can_notify_proxmox, has_firewall_rules,

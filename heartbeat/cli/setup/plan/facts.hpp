@@ -45,6 +45,7 @@ struct Facts {
     std::uint16_t id = 0;    ///< of its files; 0: the node is bare
     std::string obstacle{};  ///< why it cannot be set up, and the remedy
     std::vector<Network> networks{};
+    Names addresses{};    ///< of all its interfaces, also those that are not proposed
     Names disks{};        ///< unused ones of a storage network
     std::string bmc{};    ///< as the host reports it
     Watchdog watchdog{};  ///< of node.toml

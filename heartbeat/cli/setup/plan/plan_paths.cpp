@@ -1,6 +1,8 @@
 #include "heartbeat/cli/setup/plan/plan_paths.hpp"
 
+#include "heartbeat/config/address.hpp"
 #include "heartbeat/config/here.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
 
 #include <algorithm>
 
@@ -124,6 +126,32 @@ void place_on_paths(const Plan& plan, PlannedNode& node) {
         if (path.is_used && is_ip(path.kind) && !known.empty())
             place_on_path(node, path, known.begin()->second);
     }
+}
+
+Objection absent_address(const PlannedNode& node, const std::string& typed) {
+    const auto address = config::parse_address(typed);
+    if (!address || !config::is_ip(*address)) return std::nullopt;
+    if (std::ranges::count(node.facts.addresses, address->text) > 0) return std::nullopt;
+    Names own;
+    for (const Network& network : node.facts.networks) {
+        if (network.address == address->text) return std::nullopt;
+        if (!network.address.starts_with("dev:")) own.push_back(network.address);
+    }
+    return Error{node.name() + (own.empty() ? " has no network" : " has only " + listing(own))};
+}
+
+Objection foreign_token(const ClusterState& state, MemberId invited, const Names& here) {
+    const AgreedMember& self = *state.member(invited);
+    const auto is_here = [&](const PathAddress& one) {
+        return std::ranges::count(here, one.address) > 0;
+    };
+    if (std::ranges::any_of(self.addresses, is_here)) return std::nullopt;
+    const std::string lead = "that is the token of " + self.name + ", and this host has ";
+    for (const AgreedMember& other : state.members) {
+        if (std::ranges::any_of(other.addresses, is_here))
+            return Error{lead + "the address of " + other.name};
+    }
+    return Error{lead + "none of its addresses"};
 }
 
 Keys addresses_on(const Plan& plan, const std::string& path) {

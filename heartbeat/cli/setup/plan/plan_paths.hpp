@@ -16,6 +16,12 @@ void add_path(Plan& plan, const PathProposal& own);
 /// Gives a new node its addresses on the paths whose subnets it is in.
 void place_on_paths(const Plan& plan, PlannedNode& node);
 
+/// Refuses an IP address that no interface of the node has.
+Objection absent_address(const PlannedNode& node, const std::string& typed);
+
+/// Refuses the token of `invited` on a host that has the IP addresses `here`, and none of its own.
+Objection foreign_token(const ClusterState& state, MemberId invited, const Names& here);
+
 /// By node, after the plan; also those of members that were not reached.
 Keys addresses_on(const Plan& plan, const std::string& path);
 

@@ -135,7 +135,11 @@ Rows path_rows(const Plan& plan) {
         else if (path.kind == PathKind::rdma)
             rows.push_back({path.name + " (InfiniBand) is NOT used"});
     }
-    if (std::ranges::count(plan.paths, true, &PlannedPath::is_used) == 1)
+    const std::size_t ends_min = std::min<std::size_t>(member_count(plan), 2);
+    const auto connects = [&](const PlannedPath& path) {
+        return path.is_used && addresses_on(plan, path.name).size() >= ends_min;
+    };
+    if (std::ranges::count_if(plan.paths, connects) == 1)
         rows.push_back({"ONE path only: a node that loses it is fenced, although it works",
                         "if all lose it for " + text(timing_of(plan).lease) +
                             ", all guarded VMs lose their power"});

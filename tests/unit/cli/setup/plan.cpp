@@ -290,6 +290,41 @@ TEST_CASE("plan: timing has its own line, and one path has a price") {
     CHECK(has(plan_text(plan), "if all lose it for 30s, all guarded VMs lose their power"));
 }
 
+TEST_CASE("plan: a path that only one node has counts as none") {
+    std::vector<Facts> nodes{bare(1), bare(2), bare(3)};
+    for (Facts& facts : nodes) {
+        facts.networks.resize(1);
+        facts.networks[0].fate = "sw-a";
+        facts.features.erase("ceph");
+    }
+    Plan plan = planned(nodes);
+    add_path(plan, {"back", "198.51.100.1", "sw-b", ""});
+    CHECK(has(plan_text(plan), "ONE path only"));
+    CHECK_FALSE(ends_armed(plan));
+    plan.nodes[1].addresses["back"] = "198.51.100.2";
+    plan.nodes[2].addresses["back"] = "198.51.100.3";
+    CHECK_FALSE(has(plan_text(plan), "ONE path only"));
+    CHECK(ends_armed(plan));
+}
+
+TEST_CASE("plan: an address must be on an interface of its node") {
+    PlannedNode node{.facts = bare(1)};
+    CHECK(absent_address(node, "198.51.100.11").value_or(Error{}).message ==
+          "n1 has only 192.0.2.1 and 198.51.100.1");
+    CHECK_FALSE(absent_address(node, "198.51.100.1"));
+    node.facts.addresses = {"198.51.100.11"};
+    CHECK_FALSE(absent_address(node, "198.51.100.11"));
+}
+
+TEST_CASE("plan: the token of another node is refused") {
+    const auto fault = [](const char* here) {
+        return foreign_token(armed_three(), MemberId(3), {here}).value_or(Error{}).message;
+    };
+    CHECK(fault("192.0.2.3").empty());
+    CHECK(fault("192.0.2.2") == "that is the token of n3, and this host has the address of n2");
+    CHECK(fault("192.0.2.9") == "that is the token of n3, and this host has none of its addresses");
+}
+
 TEST_CASE("plan: a witness makes two nodes fit for arming, once it has joined") {
     Plan plan = planned({bare(1), bare(2)});
     CHECK(has(plan_text(plan), "11 Witness   NONE"));
