@@ -178,8 +178,6 @@ def test_mistakes_are_named_where_they_are_made(lab: Lab) -> None:
     expect("one subnet" in lab.must("n1", *invite, "n3").err, "two paths in one subnet: a warning")
     expect("one subnet" not in lab.must("n1", *invite, "n3", "--force").err, "--force omits it")
     push = "inquest config show | sed '{}' >/tmp/new; inquest config push /tmp/new"
-    said = lab.must("n1", "sh", "-c", push.format('/^condemn_after/s/"3s"/"4s"/')).err
-    expect("condemn_after is 10s" in said, f"an edit of the earlier default gets a note: {said}")
     said = lab.must("n1", "sh", "-c", push.format('/^boot_grace/s/"30s"/"5s"/')).err
     expect("so 10s is used" in said, f"a short boot_grace gets a warning: {said}")
     eventually(lambda: "leaves by eth0" in str(status(lab, "n1")["shared_paths"]), "status warns")

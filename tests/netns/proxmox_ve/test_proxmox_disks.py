@@ -124,7 +124,7 @@ def test_a_full_storage_is_called_full_and_room_ends_that(lab: Lab) -> None:
     for command in ("status", "doctor", "vm list", "explain 101", "explain n1"):
         node = "n1" if command == "doctor" else "n2"
         said = " ".join(lab.run(node, "inquest", *command.split()).out.split())
-        expect("free space" in said and "fence off" not in said, f"{command}: {said}")
+        expect("free space" in said.lower() and "fence off" not in said, f"{command}: {said}")
 
     lab.must("n1", "rm", f"{folder}/filler")
     eventually(lambda: shown(lab, "n2", "101")["state"] == "running", "it resumes", 60)

@@ -77,7 +77,7 @@ def test_a_pivot_beyond_the_cut_is_adopted_only_once_its_node_is_off(lab: Lab) -
         lab.cut("n1", "lan-*", peer=peer)
     copy_disk(lab, "vm1", "/srv/vm1.moved", "--pivot")
     eventually(notes, "the note names the new disk")
-    eventually(lambda: "--from-agreed" in shown(lab, "n2", "vm1")["why"], "it waits on n2", 60)
+    eventually(lambda: "must be off" in shown(lab, "n2", "vm1")["why"], "it waits on n2", 60)
     must(lab, "n2", "define", f"/srv/.inquest/{notes()[0].name}")
     refusal = lab.run("n2", "inquest", "vm", "guard", "vm1")
     expect(refusal.code != 0 and "n1 may still run vm1" in refusal.err, f"refused: {refusal}")

@@ -63,7 +63,8 @@ def return_over_a_dead_switch(lab: Lab) -> None:
     expect(f"`inquest vm move {GUEST} n2`" in said.err, f"the remedy is a move: {said}")
     checks = ask(lab, "n2", "doctor")["checks"]
     remedies = [one["remedy"] for one in checks if one["name"] == "live migration"]
-    expect({one.partition(",")[0] for one in remedies} == {"repair lan-a"}, f"{remedies}")
+    expect({one.partition(" (")[0] for one in remedies} == {"Check the switch of lan-a"},
+           f"{remedies}")
     set_recovery(lab, "")
     move(lab, "n2")
     lab.heal_switch("sw-a")
