@@ -242,6 +242,10 @@ void AgreementRunner::carry(const agreement::Applied& applied) {
     const auto* assigned = std::get_if<VmAssigned>(&applied.entry.body);
     state_changed(assigned != nullptr && !assigned->has_copy ? StateChange::vm_start
                                                              : StateChange::any);
+    // `inquest join` returns soon, and the node must be able to restart or fail as a member then.
+    if (std::holds_alternative<Joined>(applied.entry.body) &&
+        applied.entry.asked_by == identity_.self)
+        admission_.submit_next();
 }
 
 void AgreementRunner::state_changed(StateChange change) {
