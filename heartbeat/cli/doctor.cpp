@@ -190,7 +190,8 @@ wire::Exit run_doctor(const Command& command) {
     add_rows(checks, watchdog_checks(command.etc, command.state));
     // A probe may have waited long for another node.
     if (answers) answers = health::ask_all(command.run);
-    const api::Status status = answers ? api::Status(answers->status) : api::Status{};
+    const api::Status status =
+        answers ? static_cast<const api::Status&>(answers->status) : api::Status{};
     complete_codes(checks, status);
 
     const std::string node = of_files.node.empty() ? "this node" : of_files.node;

@@ -161,6 +161,7 @@ std::string verbs_remedy() {
 /// "domain, override-veto and fit".
 std::string listed(const std::vector<Verb>& all) {
     std::vector<std::string> names;
+    names.reserve(std::size(all));
     for (const Verb verb : all) names.emplace_back(word(verb));
     return listing(names);
 }
