@@ -343,6 +343,8 @@ TEST_CASE("plan: one node arms only without gaps, and keeps the choices of its i
     ClusterState state = armed_three();
     state.armed = Armed::no;
     state.paths.push_back({"back", PathKind::udp, "sw-b", 7740});
+    for (AgreedMember& one : state.members)
+        one.addresses.push_back({PathId(1), "198.51.100." + std::to_string(one.id.value)});
     state.recovery = RecoveryPolicy{};
     state.members[2].join_state = AgreedMember::JoinState::invited;
     Facts facts = bare(3);
