@@ -12,7 +12,6 @@
 #include <optional>
 
 namespace inquest::vm_options {
-namespace {}  // namespace
 
 tl::expected<RestartLimit, std::string> restart_limit(std::string_view typed) {
     const auto wrong = [](const std::string& why) {
