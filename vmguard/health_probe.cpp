@@ -1,6 +1,7 @@
 #include "vmguard/health_probe.hpp"
 
 #include "heartbeat/base/descriptor.hpp"
+#include "heartbeat/base/numbers.hpp"
 #include "heartbeat/base/service/clocks.hpp"
 #include "heartbeat/base/service/program_output.hpp"
 
@@ -10,7 +11,6 @@
 #include <array>
 #include <cerrno>
 #include <csignal>
-#include <cstdlib>
 #include <fcntl.h>
 #include <memory>
 #include <netdb.h>
@@ -177,8 +177,8 @@ HealthResult check_http(const std::string& url, Duration timeout) {
     };
     if (!status) return failed("does not answer in time");
     std::array<char, 8> text{};
-    const int code =
-        ::read(reads.get(), text.data(), text.size() - 1) > 0 ? std::atoi(text.data()) : 0;
+    const bool has_text = ::read(reads.get(), text.data(), text.size() - 1) > 0;
+    const int code = has_text ? leading_number<int>(text.data()).value_or(0) : 0;
     if (code >= 400) return failed(fmt::format("answers with status {}", code));
     if (*status == 0 && code >= 200) return connected;
     // curl's codes for a connection that is refused, breaks, or carries no HTTP.

@@ -1,6 +1,7 @@
 #include "vmguard/proxmox/container.hpp"
 
 #include "heartbeat/base/files/reading.hpp"
+#include "heartbeat/base/numbers.hpp"
 #include "heartbeat/base/service/shortage_watch.hpp"
 #include "heartbeat/base/shortage.hpp"
 #include "vmguard/domain/summary.hpp"
@@ -10,7 +11,6 @@
 #include <cerrno>
 #include <csignal>
 #include <cstddef>
-#include <cstdlib>
 #include <fcntl.h>
 #include <fstream>
 #include <mutex>
@@ -80,7 +80,7 @@ int Container::monitor() const {
     static std::mutex recording;
     const std::lock_guard lock(recording);
     if (const std::string known = known_monitors.text(id_); !known.empty()) {
-        const int pid = std::atoi(known.c_str());
+        const int pid = leading_number<int>(known).value_or(0);
         if (pid_and_start_time(pid) == known) return pid;
         known_monitors.clear(id_);
     }
@@ -165,7 +165,7 @@ std::uint64_t disk_requests_in(const std::string& io_stat) {
     std::istringstream counters(io_stat);
     for (std::string counter; counters >> counter;) {
         if (counter.starts_with("rios=") || counter.starts_with("wios="))
-            sum += std::strtoull(counter.c_str() + counter.find('=') + 1, nullptr, 10);
+            sum += leading_number<std::uint64_t>(counter.substr(counter.find('=') + 1)).value_or(0);
     }
     return sum;
 }

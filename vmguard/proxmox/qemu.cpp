@@ -1,5 +1,6 @@
 #include "vmguard/proxmox/qemu.hpp"
 
+#include "heartbeat/base/numbers.hpp"
 #include "heartbeat/base/service/clocks.hpp"
 #include "heartbeat/base/service/local_socket.hpp"
 #include "heartbeat/base/service/shortage_watch.hpp"
@@ -15,7 +16,6 @@
 #include <array>
 #include <cerrno>
 #include <csignal>
-#include <cstdlib>
 #include <filesystem>
 #include <fstream>
 #include <poll.h>
@@ -67,7 +67,7 @@ std::map<int, std::vector<std::string>> all_command_lines() {
         std::error_code error;
         for (std::filesystem::directory_iterator entry("/proc", error), end; !error && entry != end;
              entry.increment(error)) {
-            const int pid = std::atoi(entry->path().filename().c_str());
+            const int pid = leading_number<int>(entry->path().filename().native()).value_or(0);
             if (pid > 1) all[pid] = command_line_of(pid);
         }
         note_shortage(error.value());

@@ -1,11 +1,11 @@
 #include "vmguard/rules/vm_record.hpp"
 
+#include "heartbeat/base/numbers.hpp"
 #include "heartbeat/wire/bytes/binary_text.hpp"
 
 #include <fmt/format.h>
 
 #include <array>
-#include <charconv>
 
 namespace inquest::vmguard {
 namespace {
@@ -47,18 +47,16 @@ std::optional<VmRecords> parse_records(std::string_view text) {
     while (!text.empty()) {
         std::string_view line = taken(text, '\n');
         const auto uuid = parse_uuid(taken(line, ' '));
-        const std::string_view number = taken(line, ' ');
         VmRecord record;
-        const auto read =
-            std::from_chars(number.data(), number.data() + number.size(), record.ownership_index);
+        const auto index = parse_number<decltype(record.ownership_index)>(taken(line, ' '));
         const auto what = from_word<RecordedState>(taken(line, ' '));
         record.to_node = taken(line, ' ');
         record.is_paused = line == "paused";
         const bool may_have_target = (what && is_leaving(*what)) || what == RecordedState::ended;
         if ((!line.empty() && !record.is_paused) || (!record.to_node.empty() && !may_have_target))
             return std::nullopt;
-        const bool is_number = read.ec == std::errc() && read.ptr == number.data() + number.size();
-        if (!uuid || !is_number || !what) return std::nullopt;
+        if (!uuid || !index || !what) return std::nullopt;
+        record.ownership_index = *index;
         record.what = *what;
         if (!records.emplace(*uuid, record).second) return std::nullopt;
     }

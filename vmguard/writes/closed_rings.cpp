@@ -1,9 +1,9 @@
 #include "vmguard/writes/closed_rings.hpp"
 
 #include "heartbeat/base/files/reading.hpp"
+#include "heartbeat/base/numbers.hpp"
 
 #include <chrono>
-#include <cstdlib>
 #include <string>
 #include <thread>
 
@@ -17,7 +17,7 @@ ClosedRings scan_workers(const std::filesystem::path& proc) {
     std::error_code error;
     for (std::filesystem::directory_iterator entry(proc, error), end; !error && entry != end;
          entry.increment(error)) {
-        if (std::atoi(entry->path().filename().c_str()) <= 0) continue;
+        if (leading_number<int>(entry->path().filename().native()).value_or(0) <= 0) continue;
         const std::string name = files::read_start(entry->path() / "comm").value_or("");
         std::error_code ignored;
         if (!name.starts_with("kworker/") ||

@@ -1,11 +1,11 @@
 #include "vmguard/writes/image_locks.hpp"
 
+#include "heartbeat/base/numbers.hpp"
 #include "vmguard/writes/open_disks.hpp"
 
 #include <algorithm>
 #include <array>
 #include <cstdio>
-#include <cstdlib>
 #include <filesystem>
 #include <fstream>
 #include <optional>
@@ -32,7 +32,7 @@ Holders living_holders() {
     std::error_code error;
     for (std::filesystem::directory_iterator entry("/proc", error), end; !error && entry != end;
          entry.increment(error)) {
-        const int pid = std::atoi(entry->path().filename().c_str());
+        const int pid = leading_number<int>(entry->path().filename().native()).value_or(0);
         const OpenDisks disks = pid > 0 ? open_disks_of(pid).value_or(OpenDisks()) : OpenDisks();
         std::set<std::string> held;
         for (const OpenDisk& disk : disks) held.insert(disk.locked_inode);

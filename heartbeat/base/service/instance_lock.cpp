@@ -1,12 +1,12 @@
 #include "heartbeat/base/service/instance_lock.hpp"
 
+#include "heartbeat/base/numbers.hpp"
 #include "heartbeat/base/service/failure.hpp"
 
 #include <fmt/format.h>
 
 #include <cerrno>
 #include <csignal>
-#include <cstdlib>
 #include <cstring>
 #include <exception>
 #include <fcntl.h>
@@ -20,7 +20,7 @@ namespace {
 std::string holder(int fd) {
     char text[32] = {};
     const ssize_t length = ::pread(fd, text, sizeof text - 1, 0);
-    return length > 0 ? fmt::format(" (pid {})", std::atoi(text)) : "";
+    return length > 0 ? fmt::format(" (pid {})", leading_number<int>(text).value_or(0)) : "";
 }
 
 volatile std::sig_atomic_t lock_of_stop_signals = -1;

@@ -1,13 +1,13 @@
 #include "heartbeat/cli/client/daemon_process.hpp"
 
 #include "heartbeat/base/descriptor.hpp"
+#include "heartbeat/base/numbers.hpp"
 #include "heartbeat/base/service/program_output.hpp"
 #include "heartbeat/cli/client/conversation.hpp"
 
 #include <array>
 #include <cerrno>
 #include <csignal>
-#include <cstdlib>
 #include <cstring>
 #include <fcntl.h>
 #include <fstream>
@@ -76,7 +76,7 @@ pid_t daemon_pid(const Folders& folders) {
     if (::flock(lock.get(), LOCK_SH | LOCK_NB) == 0) return 0;
     std::array<char, 32> text{};
     if (::pread(lock.get(), text.data(), text.size() - 1, 0) <= 0) return unknown_pid;
-    const auto pid = static_cast<pid_t>(std::strtol(text.data(), nullptr, 10));
+    const pid_t pid = leading_number<pid_t>(text.data()).value_or(0);
     return pid > 0 ? pid : unknown_pid;
 }
 

@@ -1,6 +1,7 @@
 #include "heartbeat/cli/text/member_checks.hpp"
 
 #include "heartbeat/cli/text/table.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
 
 #include <algorithm>
 #include <array>
@@ -18,12 +19,6 @@ constexpr std::int64_t message_bytes = 1200;
 
 bool has_beats(const api::Word<PathState>& state) {
     return state == PathState::fresh || state == PathState::late;
-}
-
-std::string listed(const std::vector<std::string>& names) {
-    std::string list;
-    for (const std::string& name : names) list += (list.empty() ? "" : ", ") + name;
-    return list;
 }
 
 /// Does `observer` say that it hears `node` on that path?
@@ -90,7 +85,7 @@ void add_path(const Json& ledger, const api::Status& status, std::size_t place, 
     std::string what;
     const auto tell = [&](const std::vector<std::string>& names, const char* trouble) {
         if (!names.empty())
-            what += (what.empty() ? "" : "; ") + std::string(trouble) + listed(names);
+            what += (what.empty() ? "" : "; ") + std::string(trouble) + join(names, ", ");
     };
     tell(count.unheard, "no heartbeats from ");
     tell(count.deaf, "no heartbeats arrive at ");

@@ -1,6 +1,6 @@
 #include "heartbeat/cli/text/why_rebooted_text.hpp"
 
-#include <cstdlib>
+#include "heartbeat/base/numbers.hpp"
 
 namespace inquest::cli {
 namespace {
@@ -39,7 +39,7 @@ std::vector<std::string> fencing_of_boot(const std::vector<incidents::Event>& ag
         const EntryFact entry = accepted_entry(event);
         const bool is_boot = entry == EntryFact::incarnation_begun;
         if (is_boot &&
-            std::strtoull(fact_of(event, "incarnation").c_str(), nullptr, 10) > boot.value)
+            leading_number<std::uint64_t>(fact_of(event, "incarnation")).value_or(0) > boot.value)
             break;
         if (is_boot || entry == EntryFact::acquitted || entry == EntryFact::condemned) {
             entries.clear();

@@ -10,7 +10,6 @@
 #include "heartbeat/daemon/control/health_reply.hpp"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 
@@ -20,10 +19,6 @@ namespace {
 /// libknet reports at most this until it has measured a link, which can take minutes in front of a
 /// black hole. The full-size probes report that.
 constexpr std::size_t unmeasured_mtu_bytes = 469;
-
-std::string listed(const std::vector<std::string>& names) {
-    return fmt::format("{}", fmt::join(names, ", "));
-}
 
 /// One row for each path that the bus goes over. It warns where the longest ordinary messages need
 /// more than one datagram.
@@ -45,10 +40,10 @@ void check_bus(const ReplyContext& k, api::Checks& checks) {
         const std::string name = "bus on " + k.config.cluster.paths[i].name;
         if (!narrow.empty())
             checks.push_back(api::Check{name, api::Check::warning,
-                                        "the path MTU is too small to " + listed(narrow),
+                                        "the path MTU is too small to " + join(narrow, ", "),
                                         "set the same MTU on all NICs and switches of this path"});
         if (down.empty() && narrow.empty() && !up.empty())
-            checks.push_back(api::Check{name, api::Check::ok, "connected to " + listed(up)});
+            checks.push_back(api::Check{name, api::Check::ok, "connected to " + join(up, ", ")});
     }
 }
 
@@ -162,8 +157,8 @@ void check_releases(const ReplyContext& k, api::Checks& checks) {
     checks.push_back(api::Check{
         "releases", api::Check::warning,
         fmt::format("{} run{} an older release or {} offline, so the features of {} are disabled",
-                    listed(older), older.size() == 1 ? "s" : "", older.size() == 1 ? "is" : "are",
-                    first_version_of(supported_level))}
+                    join(older, ", "), older.size() == 1 ? "s" : "",
+                    older.size() == 1 ? "is" : "are", first_version_of(supported_level))}
                          .coded("upgrade-unfinished"));
 }
 
@@ -191,9 +186,9 @@ void check_takeover(const ReplyContext& k, api::Checks& checks) {
         waits.push_back(fmt::format("{} {}", member.name, format_duration(wait)));
     }
     if (waits.empty()) return;
-    checks.push_back(
-        api::Check{"self-fence", api::Check::ok,
-                   "time from a node's last heartbeat to its guaranteed reset: " + listed(waits)});
+    checks.push_back(api::Check{
+        "self-fence", api::Check::ok,
+        "time from a node's last heartbeat to its guaranteed reset: " + join(waits, ", ")});
 }
 
 api::Check check_events(const EventLog::Health& event_log) {
