@@ -120,7 +120,9 @@ void add_checks_with_daemon(const Command& command, const health::Answers& answe
     add_listener_check(command.etc, checks);
     if (const auto host = config::read_folder(command.etc)) {
         add_rows(checks, false_power_offs(status, host->cluster.devices));
-        add_rows(checks, bmc_loss_warnings(*host, status));
+        // The rules judge this from the forecast of an armed cluster.
+        if (!status.armed || answers.vms.forecast.empty())
+            add_rows(checks, bmc_loss_warnings(*host, status));
         add_rows(checks, missing_member_checks(hosts_of_guests(host->cluster)));
     }
     if (is_ordinary_user(command.etc)) return;

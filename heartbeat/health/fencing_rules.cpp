@@ -141,12 +141,14 @@ void check_levels(const Replies& replies, const api::Fenceable& one, Raised& rai
                   .cause = "it counts on a device or a watchdog that proves nothing now",
                   .remedy = "See `inquest fence status`."});
     }
-    why = why_unfenced(replies, node, api::ForecastFault::power_and_bmc);
-    if (!why.empty())
-        raise.on(node, "power-cut-no-failover",
-                 {.what = "if " + node + " loses power together with its BMC, its VMs stay down",
-                  .cause = "then " + why,
-                  .remedy = power_cut_remedy(node)});
+    const std::string why_cut = why_unfenced(replies, node, api::ForecastFault::power_and_bmc);
+    if (why_cut.empty()) return;
+    raise.on(node, "power-cut-no-failover",
+             {.what = "if " + node + " loses power together with its BMC, its VMs stay down",
+              .cause = "then " + why_cut,
+              .remedy = power_cut_remedy(node)});
+    // If nothing fences the node at all, the cause has its own row.
+    if (why.empty()) raise.show_last("power cut");
 }
 
 }  // namespace

@@ -1,5 +1,6 @@
 // Finds the nodes whose VMs stay down after a power cut. A BMC loses power with its node, so some
-// other fencing level must confirm that the node is off. For `setup`, `arm` and `doctor`.
+// other fencing level must confirm that the node is off. This predicts it from the configuration.
+// Once the cluster is armed, `doctor` and `health` judge by the forecast instead.
 #pragma once
 
 #include "heartbeat/api/check.hpp"

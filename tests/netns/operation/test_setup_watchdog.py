@@ -28,9 +28,10 @@ def terms_of(lab: Lab, node: str) -> tuple[bool, int]:
     return terms["trusted"], terms["reset_within_ms"]
 
 
-def power_cut_warnings(lab: Lab, node: str) -> str:
+def power_cut_warnings(lab: Lab, node: str) -> list[str]:
     checks = ask(lab, node, "doctor")["checks"]
-    return " ".join(check["what"] for check in checks if check["name"] == "power cut")
+    return sorted(check["what"].partition(" loses power")[0]
+                  for check in checks if check["name"] == "power cut")
 
 
 def set_up(lab: Lab, node: str, answers: str) -> str:
@@ -85,7 +86,7 @@ def test_the_mux_counts_where_it_is_trusted(lab: Lab) -> None:
         expect(levels_of(lab, "n3") == ["bmc-n3"], "an untrusted mux joins without `self`")
         join(lab, "n4", bmc["n4"], "trust_watchdog = true")
         expect(levels_of(lab, "n4") == ["bmc-n4", "self"], "a trusted one joins with it")
-        expect(power_cut_warnings(lab, "n4").startswith("if n2 or n3 loses"), "doctor names both")
+        expect(power_cut_warnings(lab, "n4") == ["if n2", "if n3"], "doctor names both")
         expect_forecast(lab)
 
         screen = set_up(lab, "n3", "trust_watchdog = true")
@@ -102,7 +103,7 @@ def test_the_mux_counts_where_it_is_trusted(lab: Lab) -> None:
         expect("What would help most" in screen, f"the wizard forecasts too: {screen}")
         expect(levels_of(lab, "n3") == ["bmc-n3", "self"], "the next run adds `self`")
         expect(terms_of(lab, "n3") == (True, 141000), "and it counts")
-        expect(power_cut_warnings(lab, "n3").startswith("if n2 loses"), "only n2 is left")
+        expect(power_cut_warnings(lab, "n3") == ["if n2"], "only n2 is left")
 
 
 @needs(nodes=3, paths=1, members="nobody")

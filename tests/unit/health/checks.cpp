@@ -160,6 +160,16 @@ TEST_CASE("checks: the fact of a probe gets the remedy of its item, also without
     expect_one_remedy(folder, "storage-uncovered", "");
 }
 
+TEST_CASE("checks: the row of a power cut comes from the forecast") {
+    NodeView view;
+    CHECK(outline(rows_of(view)).empty());
+    view.vms.forecast[2].faults[1].why_unfenced = "no level works";
+    const api::Checks rows = rows_of(view);
+    REQUIRE(outline(rows) == "warning power cut [power-cut-no-failover] ");
+    CHECK(rows[0].subject == "n3");
+    CHECK(rows[0].remedy == power_cut_remedy("n3"));
+}
+
 TEST_CASE("checks: the rows of an untrusted watchdog have the remedy of the power cut") {
     NodeView view;
     const api::Checks probes{
