@@ -61,6 +61,12 @@ bool is_this_node(const std::string& host) {
            (host + ":").starts_with("::1:") || std::ranges::any_of(names, is_name);
 }
 
+bool is_host_name(const std::string& server) {
+    const std::string host = server.substr(0, server.find('/'));
+    return std::ranges::count(host, ':') < 2 &&
+           host.find_first_not_of("0123456789.:") != std::string::npos;
+}
+
 /// Ceph, Gluster and iSCSI have many addresses for one image, so the address is no part of its
 /// name.
 Identity network_identity(const Source& source) {

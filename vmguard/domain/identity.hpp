@@ -39,6 +39,8 @@ using Identify = std::function<Identity(const Source&)>;
 
 /// True for a socket's path and a loopback address, which may have a port.
 bool is_this_node(const std::string& host);
+/// False for a literal address. Either may have a port.
+bool is_host_name(const std::string& server);
 /// Of a source that QEMU reaches over the network. Unknown for a service on the node itself.
 Identity network_identity(const Source& source);
 

@@ -1,6 +1,7 @@
 #include "vmguard/evidence/disk_finder.hpp"
 
 #include "heartbeat/core/settings/digest.hpp"
+#include "vmguard/evidence/addresses.hpp"
 #include "vmguard/evidence/content.hpp"
 #include "vmguard/evidence/devices.hpp"
 #include "vmguard/evidence/marks.hpp"
@@ -14,8 +15,10 @@
 #include <algorithm>
 #include <cerrno>
 #include <fcntl.h>
+#include <fnmatch.h>
 #include <fstream>
 #include <optional>
+#include <set>
 
 namespace inquest::evidence {
 namespace {
@@ -37,10 +40,14 @@ FoundDisk unknown(FoundDisk found, std::string what, std::string remedy) {
     return found;
 }
 
+std::string ceph_conf_of(const Source& source) {
+    return source.config.empty() ? "/etc/ceph/ceph.conf" : source.config;
+}
+
 /// One server in common is enough. The first answer is the whole list, so that the VM's owner
 /// renews the evidence after each change of it.
 FoundDisk by_servers(FoundDisk found, const Source& source, const std::string& image) {
-    const std::string path = source.config.empty() ? "/etc/ceph/ceph.conf" : source.config;
+    const std::string path = ceph_conf_of(source);
     if (source.hosts.empty()) found.subject += " by " + path;
     std::ifstream conf;
     if (source.protocol == "rbd") conf.open(path);
@@ -66,6 +73,35 @@ Source resolved(const Source& source) {
 }
 
 }  // namespace
+
+std::optional<FoundDisk> named_servers(const Source& named) {
+    constexpr std::size_t addresses_max = 16;
+    const Source source = resolved(named);
+    std::ifstream conf;
+    if (source.protocol == "rbd" && source.hosts.empty()) conf.open(ceph_conf_of(source));
+    std::set<std::string> servers = server_names(source.hosts, conf);
+    // The same ceph.conf has the same fsid, wherever its names lead.
+    std::erase_if(servers, [](const std::string& name) {
+        return ::fnmatch("????????-????-????-????-????????????", name.c_str(), 0) == 0;
+    });
+    if (std::ranges::none_of(servers, domain::is_host_name)) return std::nullopt;
+    const std::string subject = "the servers of " + domain::text_of(named);
+    FoundDisk found{.name = subject, .subject = subject, .anchor = subject, .is_vouched = true};
+    // The whole list comes first, as in by_servers.
+    DeviceNames addresses{{"all"}};
+    for (const std::string& address : addresses_of(servers)) {
+        addresses.names.front() += " " + address;
+        if (addresses.names.size() <= addresses_max) addresses.names.push_back(address);
+    }
+    if (addresses.names.size() == 1) {
+        found.anchor.clear();
+        return found;
+    }
+    found.defect = {subject + " have other addresses on this node than the agreed ones",
+                    "fix /etc/hosts or DNS; if the servers have moved, run `inquest vm guard` "
+                    "where the VM ran last"};
+    return by_names(found, addresses);
+}
 
 FoundDisk DiskFinder::disk(const Source& named) {
     const Source source = resolved(named);

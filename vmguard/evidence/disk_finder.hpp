@@ -8,6 +8,7 @@
 #include <chrono>
 #include <filesystem>
 #include <map>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -18,6 +19,10 @@ namespace inquest::evidence {
 /// start, which must not outlast its permit.
 inline constexpr Duration examination_patience = std::chrono::milliseconds(500);
 inline constexpr Duration start_patience = std::chrono::seconds(30);
+
+/// Where the host names of a disk's servers lead on this node; none if it has no such name. It
+/// passes while it has no evidence, and is absent while the resolver gives no address.
+std::optional<domain::FoundDisk> named_servers(const domain::Source& named);
 
 class DiskFinder {
  public:

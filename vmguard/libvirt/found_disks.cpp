@@ -37,6 +37,10 @@ std::vector<FoundDisk> found_disks(const DomainOnNode& vm, Duration patience) {
     const auto add = [&](const Source& source, const FoundDisk& disk) {
         found.push_back(disk);
         if (is_known_otherwise(disk, source, vm)) vouched.insert(disk.subject);
+        if (const auto servers = evidence::named_servers(source)) {
+            found.push_back(*servers);
+            vouched.insert(servers->subject);
+        }
     };
     for (const domain::Disk& disk : domain::disks_of(vm.xml)) {
         if (disk.is_drive() || disk.source == Source{}) continue;

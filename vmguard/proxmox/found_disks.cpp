@@ -30,6 +30,11 @@ std::vector<domain::FoundDisk> found_disks(const Survey& cluster, const std::set
                 finder.folder("the directory mapping " + place.mapping, place.source.path));
             continue;
         }
+        if (!place.source.hosts.empty()) {
+            if (const auto servers = evidence::named_servers(place.source))
+                found.push_back(*servers);
+            continue;
+        }
         const auto add = [&](domain::FoundDisk disk) {
             disk.is_vouched = disk.reach == domain::FoundDisk::Reach::shared &&
                               is_mounted_by_proxmox(cluster, place.source.path);

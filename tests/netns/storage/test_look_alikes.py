@@ -134,6 +134,21 @@ def test_an_image_of_another_ceph_is_not_booted(lab: Lab) -> None:
     expect(hosts(lab, "vm1") == ["n3"], "it runs on the other node of its own Ceph")
 
 
+@needs(ceph="apart", bound=420, **CLUSTER)
+def test_a_host_name_that_leads_elsewhere_is_refused(lab: Lab) -> None:
+    plan = lab.record().plan
+    monitor = next(iter(ceph_lab.monitors(plan).values()))
+    for node, address in (("n1", monitor), ("n2", "192.0.2.250"), ("n3", monitor)):
+        lab.must(node, "sh", "-ec", f"(cat /etc/hosts; echo {address} mon) >/run/named-hosts; "
+                 "mount --bind /run/named-hosts /etc/hosts")
+    xml = ceph_lab.domain_xml(plan, "vm1")
+    define(lab, xml.replace(ceph_lab.hosts_xml(plan), "<host name='mon'/>"))
+    start_guarded(lab, "n1", "vm1")
+    await_fits(lab, "vm1", "n3")
+    said = lab.run("n1", "inquest", "vm", "move", "vm1", "n2")
+    expect(said.code != 0 and "other addresses" in " ".join(said.err.split()), f"no move: {said}")
+
+
 @needs(proxmox=True, **CLUSTER)
 def test_a_folder_that_is_only_called_shared_is_refused(lab: Lab) -> None:
     with (proxmox.store(lab.name) / "storage.cfg").open("a") as storages:

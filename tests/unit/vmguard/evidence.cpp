@@ -226,6 +226,15 @@ TEST_CASE("evidence: an RBD image without monitors goes by the cluster of the no
     CHECK(is_agreed(fixed, at_home(terms)));
 }
 
+TEST_CASE("evidence: only a server's host name needs its addresses compared") {
+    for (const char* name : {"nas", "nas.example:3260", "1a/api"})
+        CHECK(domain::is_host_name(name));
+    for (const char* literal : {"192.0.2.1", "192.0.2.1:80/api", "[2001:db8::1]:3260"}) {
+        CHECK_FALSE(domain::is_host_name(literal));
+        CHECK_FALSE(named_servers({.kind = domain::Source::Kind::network, .hosts = {literal}}));
+    }
+}
+
 TEST_CASE("evidence: ceph.conf speaks for a pool of libvirt only if it has one of its monitors") {
     using Names = std::set<std::string>;
     const auto names = [](const std::string& host) {

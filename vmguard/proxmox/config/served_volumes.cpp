@@ -62,7 +62,11 @@ bool has_loopback_server(const Keys& storage) {
 std::optional<Source> source_to_prove(const Keys& storage, const std::string& name,
                                       const std::string& volume) {
     const std::string type = value_of(storage, "type");
-    if (!servers_of(storage).empty() && !has_loopback_server(storage)) return std::nullopt;
+    if (const auto hosts = servers_of(storage); !hosts.empty() && !has_loopback_server(storage)) {
+        if (std::ranges::none_of(hosts, domain::is_host_name)) return std::nullopt;
+        return Source{
+            .kind = Source::Kind::network, .protocol = "storage", .name = name, .hosts = hosts};
+    }
     // All nodes read /etc/pve/ceph.conf.
     if (type == "rbd" && !storage.contains("monhost")) return std::nullopt;
     // Proxmox VE also mounts the volume. A linked clone has its template in front.

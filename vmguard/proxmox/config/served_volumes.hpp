@@ -14,6 +14,7 @@ bool has_loopback_server(const Keys& storage);
 
 /// For a volume that the kernel shows under no fixed path or volume group. None: storage.cfg or the
 /// volume's name proves that all nodes get the same one. `name` is the storage's.
+/// With `hosts`: only the addresses behind these names are left to prove.
 std::optional<domain::Source> source_to_prove(const Keys& storage, const std::string& name,
                                               const std::string& volume);
 
