@@ -15,7 +15,6 @@
 #include <algorithm>
 #include <cerrno>
 #include <fcntl.h>
-#include <fnmatch.h>
 #include <fstream>
 #include <optional>
 #include <set>
@@ -78,11 +77,13 @@ std::optional<FoundDisk> named_servers(const Source& named) {
     constexpr std::size_t addresses_max = 16;
     const Source source = resolved(named);
     std::ifstream conf;
-    if (source.protocol == "rbd" && source.hosts.empty()) conf.open(ceph_conf_of(source));
+    if (source.protocol == "rbd" && (source.hosts.empty() || named.kind == Source::Kind::volume))
+        conf.open(ceph_conf_of(source));
     std::set<std::string> servers = server_names(source.hosts, conf);
     // The same ceph.conf has the same fsid, wherever its names lead.
     std::erase_if(servers, [](const std::string& name) {
-        return ::fnmatch("????????-????-????-????-????????????", name.c_str(), 0) == 0;
+        return name.size() == 36 &&
+               name.find_first_not_of("0123456789abcdefABCDEF-") == std::string::npos;
     });
     if (std::ranges::none_of(servers, domain::is_host_name)) return std::nullopt;
     const std::string subject = "the servers of " + domain::text_of(named);

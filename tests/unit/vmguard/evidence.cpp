@@ -235,6 +235,24 @@ TEST_CASE("evidence: only a server's host name needs its addresses compared") {
     }
 }
 
+TEST_CASE("evidence: the names of servers must lead to one agreed address") {
+    // The resolver reads these names as 192.0.2.1 to 192.0.2.3, and asks nobody.
+    const std::string first = "0xc0000201", second = "0xc0000202:3260", third = "0xc0000203";
+    const auto with = [](const std::vector<std::string>& hosts) {
+        const domain::Source source{.kind = domain::Source::Kind::network, .hosts = hosts};
+        for (int i = 0; i < 100 && named_servers(source).value().reach == Reach::absent; ++i)
+            std::this_thread::sleep_for(20ms);
+        return named_servers(source).value();
+    };
+    const DiskTerms terms = on("n2", with({first, second}));
+    CHECK(is_agreed(with({second, third}), terms));
+    CHECK(is_agreed(with({"192.0.2.1", third}), terms));
+    const FoundDisk moved = with({third});
+    CHECK(objection_to(moved, terms));
+    CHECK_FALSE(objection_to(moved, {.are_binding = true, .node = "n2"}));
+    CHECK(renewed_evidence({moved}, at_home(terms)) == on("n2", moved).evidence);
+}
+
 TEST_CASE("evidence: ceph.conf speaks for a pool of libvirt only if it has one of its monitors") {
     using Names = std::set<std::string>;
     const auto names = [](const std::string& host) {
