@@ -379,10 +379,13 @@ FoundDisk found_on(const std::string& storage, const std::string& volume) {
 
 TEST_CASE("evidence: a storage plugin passes by a common server or a unique volume name") {
     for (const char* storage :
-         {"drbd: san\n\tcontroller 192.0.2.1,192.0.2.2", "truenasplugin: san\n\tapi_host nas",
+         {"drbd: san\n\tcontroller 192.0.2.1,192.0.2.2", "truenasplugin: san\n\tapi_host 192.0.2.1",
           "rbd: san", "rbd: san\n\tmonhost 192.0.2.1;192.0.2.2", "zfs: san\n\tportal 192.0.2.1",
           "iscsi: san\n\tportal 192.0.2.1", "glusterfs: san\n\tpath /g\n\tserver 192.0.2.1"})
         CHECK(places_on(storage, "vm-200-disk-1").empty());
+    const auto named = places_on("truenasplugin: san\n\tapi_host nas", "vm-200-disk-1");
+    REQUIRE(named.size() == 1);
+    CHECK(named.begin()->source.hosts == std::vector<std::string>{"nas"});
     CHECK(places_on("storpool: san", "vm-200-disk-0-sp-4.1.a3.raw").empty());
     for (const char* lun : {"0.0.1.scsi-36001405a1b2c3d4", "0.0.1.dm-uuid-mpath-36001405a1b2c3d4"})
         CHECK(places_on("iscsi: san\n\tportal 127.0.0.1", lun).empty());
