@@ -36,7 +36,8 @@ void add_own_addresses(Addresses& all) {
     if (::getifaddrs(&first) != 0) return;
     for (const ifaddrs* one = first; one != nullptr; one = one->ifa_next) {
         const std::string_view link = one->ifa_name;
-        if (link.starts_with("virbr") || link.starts_with("docker")) continue;
+        if (one->ifa_addr == nullptr || link.starts_with("virbr") || link.starts_with("docker"))
+            continue;
         const std::string address = numeric(one->ifa_addr);
         if (!address.empty() && !address.starts_with("fe80:") && !domain::is_this_node(address))
             all.insert(address);
@@ -60,25 +61,37 @@ Resolved resolve(const std::string& name) {
     return all;
 }
 
-/// One thread at a time asks for a name, and only the call that starts it waits.
+struct Lookup {
+    std::shared_future<Resolved> answer{};
+    std::chrono::steady_clock::time_point deadline{};
+    Resolved previous{};
+
+    bool is_done() const {
+        return answer.wait_for(std::chrono::seconds(0)) == std::future_status::ready;
+    }
+};
+
+/// One thread at a time asks for a name. Its answer serves all disks and VMs for a second.
 Resolved resolve_until(const std::string& name, std::chrono::steady_clock::time_point deadline) {
     static std::mutex mutex;
-    static std::map<std::string, std::shared_future<Resolved>> lookups;
+    static std::map<std::string, Lookup> lookups;
     std::unique_lock lock(mutex);
-    const std::shared_future<Resolved> last = lookups[name];
-    if (last.valid() && last.wait_for(std::chrono::seconds(0)) != std::future_status::ready)
-        return std::nullopt;
-    std::packaged_task<Resolved()> task([name] { return resolve(name); });
-    const std::shared_future<Resolved> next = task.get_future().share();
-    try {
-        std::thread(std::move(task)).detach();
-    } catch (const std::system_error&) {
-        return std::nullopt;
+    Lookup& kept = lookups[name];
+    const bool is_first = !kept.answer.valid();
+    if (is_first || (kept.is_done() && deadline > kept.deadline + std::chrono::seconds(1))) {
+        std::packaged_task<Resolved()> task([name] { return resolve(name); });
+        Lookup next{task.get_future().share(), deadline, is_first ? Resolved() : kept.answer.get()};
+        try {
+            std::thread(std::move(task)).detach();
+        } catch (const std::system_error&) {
+            return next.previous;
+        }
+        kept = std::move(next);
     }
-    lookups[name] = next;
+    const Lookup lookup = kept;
     lock.unlock();
-    if (next.wait_until(deadline) == std::future_status::ready) return next.get();
-    return last.valid() ? last.get() : std::nullopt;
+    lookup.answer.wait_until(lookup.deadline);
+    return lookup.is_done() ? lookup.answer.get() : lookup.previous;
 }
 
 }  // namespace
