@@ -12,6 +12,9 @@
 #include "vmguard/storage/identify.hpp"
 #include "vmguard/storage/pool_volume.hpp"
 
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
 #include <algorithm>
 #include <cerrno>
 #include <fcntl.h>
@@ -71,6 +74,13 @@ Source resolved(const Source& source) {
     return source.kind == Source::Kind::volume ? storage::behind_volume("/", source) : source;
 }
 
+/// Disks with the same servers share it, since a VM's evidence has a size limit.
+std::string servers_subject(const Source& named) {
+    if (named.kind == Source::Kind::volume) return "the servers of the pool " + named.pool;
+    if (named.hosts.empty()) return "the servers in " + ceph_conf_of(named);
+    return fmt::format("the servers {}", fmt::join(named.hosts, ", "));
+}
+
 }  // namespace
 
 std::optional<FoundDisk> named_servers(const Source& named) {
@@ -86,7 +96,7 @@ std::optional<FoundDisk> named_servers(const Source& named) {
                name.find_first_not_of("0123456789abcdefABCDEF-") == std::string::npos;
     });
     if (std::ranges::none_of(servers, domain::is_host_name)) return std::nullopt;
-    const std::string subject = "the servers of " + domain::text_of(named);
+    const std::string subject = servers_subject(named);
     FoundDisk found{.name = subject, .subject = subject, .anchor = subject, .is_vouched = true};
     // The whole list comes first, as in by_servers.
     DeviceNames addresses{{"all"}};

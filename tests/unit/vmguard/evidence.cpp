@@ -244,13 +244,31 @@ TEST_CASE("evidence: the names of servers must lead to one agreed address") {
             std::this_thread::sleep_for(20ms);
         return named_servers(source).value();
     };
-    const DiskTerms terms = on("n2", with({first, second}));
-    CHECK(is_agreed(with({second, third}), terms));
-    CHECK(is_agreed(with({"192.0.2.1", third}), terms));
-    const FoundDisk moved = with({third});
+    const FoundDisk agreed = with({first, second});
+    const DiskTerms terms = on("n2", agreed);
+    // Stands for a node on which the agreed names lead to these.
+    const auto led_to = [&](const std::vector<std::string>& hosts) {
+        FoundDisk found = with(hosts);
+        found.subject = agreed.subject;
+        found.anchor = agreed.anchor;
+        return found;
+    };
+    CHECK(is_agreed(led_to({second, third}), terms));
+    CHECK(is_agreed(led_to({"192.0.2.1", third}), terms));
+    const FoundDisk moved = led_to({third});
     CHECK(objection_to(moved, terms));
     CHECK_FALSE(objection_to(moved, {.are_binding = true, .node = "n2"}));
     CHECK(renewed_evidence({moved}, at_home(terms)) == on("n2", moved).evidence);
+}
+
+TEST_CASE("evidence: disks on the same named servers share one subject") {
+    const auto subject = [](const char* image, const char* host) {
+        const domain::Source source{
+            .kind = domain::Source::Kind::network, .name = image, .hosts = {host}};
+        return named_servers(source).value().subject;
+    };
+    CHECK(subject("a", "0xc0000201") == subject("b", "0xc0000201"));
+    CHECK(subject("a", "0xc0000201") != subject("a", "0xc0000202"));
 }
 
 TEST_CASE("evidence: ceph.conf speaks for a pool of libvirt only if it has one of its monitors") {
