@@ -74,7 +74,8 @@ struct Lookup {
 /// One thread at a time asks for a name. Its answer serves all disks and VMs for a second.
 Resolved resolve_until(const std::string& name, std::chrono::steady_clock::time_point deadline) {
     static std::mutex mutex;
-    static std::map<std::string, Lookup> lookups;
+    // Never destroyed, because a detached storage lane may still call while the process exits.
+    static auto& lookups = *new std::map<std::string, Lookup>();
     std::unique_lock lock(mutex);
     Lookup& kept = lookups[name];
     const bool is_first = !kept.answer.valid();
