@@ -97,17 +97,14 @@ std::optional<FoundDisk> named_servers(const Source& named) {
     });
     if (std::ranges::none_of(servers, domain::is_host_name)) return std::nullopt;
     const std::string subject = servers_subject(named);
-    FoundDisk found{.name = subject, .subject = subject, .anchor = subject, .is_vouched = true};
+    FoundDisk found{.name = subject, .subject = subject, .is_vouched = true};
     // The whole list comes first, as in by_servers.
     DeviceNames addresses{{"all"}};
     for (const std::string& address : addresses_of(servers)) {
         addresses.names.front() += " " + address;
         if (addresses.names.size() <= addresses_max) addresses.names.push_back(address);
     }
-    if (addresses.names.size() == 1) {
-        found.anchor.clear();
-        return found;
-    }
+    if (addresses.names.size() == 1) return found;
     found.defect = {subject + " have other addresses on this node than the agreed ones",
                     "fix /etc/hosts or DNS; if the servers have moved, run `inquest vm guard` "
                     "where the VM ran last"};

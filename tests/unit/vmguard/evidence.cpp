@@ -250,7 +250,6 @@ TEST_CASE("evidence: the names of servers must lead to one agreed address") {
     const auto led_to = [&](const std::vector<std::string>& hosts) {
         FoundDisk found = with(hosts);
         found.subject = agreed.subject;
-        found.anchor = agreed.anchor;
         return found;
     };
     CHECK(is_agreed(led_to({second, third}), terms));
@@ -258,7 +257,10 @@ TEST_CASE("evidence: the names of servers must lead to one agreed address") {
     const FoundDisk moved = led_to({third});
     CHECK(objection_to(moved, terms));
     CHECK_FALSE(objection_to(moved, {.are_binding = true, .node = "n2"}));
-    CHECK(renewed_evidence({moved}, at_home(terms)) == on("n2", moved).evidence);
+    // QEMU may still use the agreed servers.
+    CHECK(renewed_evidence({moved}, at_home(terms)) == terms.evidence);
+    const FoundDisk changed = led_to({second, third});
+    CHECK(renewed_evidence({changed}, at_home(terms)) == on("n2", changed).evidence);
 }
 
 TEST_CASE("evidence: disks on the same named servers share one subject") {
