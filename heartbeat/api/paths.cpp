@@ -136,6 +136,8 @@ void describe(Fields& field, PathPeer& peer) {
     field("quality", peer.quality);
     field("bus", peer.bus);
     field("way", peer.way);
+    field("detour", peer.detour);
+    field("detour_in_vain", peer.is_detour_in_vain);
 }
 
 void describe(Fields& field, Path& path) {

@@ -174,6 +174,8 @@ struct PathPeer {
     PathQuality quality{};
     std::optional<BusLink> bus{};
     std::optional<Route> way{};
+    std::string detour{};            ///< the path that carries this one's traffic; empty: none
+    bool is_detour_in_vain = false;  ///< the last one has carried nothing
 };
 
 struct Path {

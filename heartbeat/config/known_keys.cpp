@@ -91,6 +91,8 @@ std::vector<KnownKey> known_in_recovery() {
          "A node changes the active leg of a bond when that leg carries nothing."},
         {"migration_path", "", "The path that live migrations take while it works."},
         {"migration_exclude", "", "A list of the paths that no live migration takes."},
+        {"detour_over", "",
+         "A list of the paths that carry the traffic of a path that has failed."},
     };
 }
 

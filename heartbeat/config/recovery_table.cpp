@@ -12,8 +12,8 @@
 namespace inquest::config {
 namespace {
 
-void read_migration_paths(const Section& table, const std::vector<PathConfig>& paths,
-                          RecoveryPolicy& policy) {
+void read_paths(const Section& table, const std::vector<PathConfig>& paths,
+                RecoveryPolicy& policy) {
     std::vector<std::string> names;
     for (const PathConfig& path : paths) {
         if (is_ip(path.kind)) names.push_back(path.name);
@@ -28,27 +28,33 @@ void read_migration_paths(const Section& table, const std::vector<PathConfig>& p
     if (const Value* chosen = table.value().find("migration_path");
         chosen != nullptr && names_ip_path(*chosen, "migration_path"))
         policy.migration_path = chosen->text;
-    const Value* excluded = table.value().find("migration_exclude");
-    if (excluded == nullptr) return;
-    if (excluded->type != Value::Type::list)
-        table.complain(*excluded, "migration_exclude", "is no list", R"(write it as ["lan-b"])");
-    for (const Value& item : excluded->items) {
-        if (!names_ip_path(item, "migration_exclude")) continue;
-        if (item.text == policy.migration_path)
-            table.complain(item, "migration_exclude", "names the migration_path",
-                           "remove the path from one of the two keys");
-        else if (std::ranges::count(policy.migration_exclude, item.text) == 0)
-            policy.migration_exclude.push_back(item.text);
-    }
+    const auto read_list = [&](const char* key, std::vector<std::string>& into) {
+        const Value* list = table.value().find(key);
+        if (list == nullptr) return;
+        if (list->type != Value::Type::list)
+            table.complain(*list, key, "is no list", R"(write it as ["lan-b"])");
+        for (const Value& item : list->items) {
+            if (!names_ip_path(item, key)) continue;
+            if (&into == &policy.migration_exclude && item.text == policy.migration_path)
+                table.complain(item, key, "names the migration_path",
+                               "remove the path from one of the two keys");
+            else if (std::ranges::count(into, item.text) == 0)
+                into.push_back(item.text);
+        }
+    };
+    read_list("migration_exclude", policy.migration_exclude);
+    read_list("detour_over", policy.detour_over);
 }
 
-std::string render_migration_paths(const RecoveryPolicy& policy) {
+std::string render_paths(const RecoveryPolicy& policy) {
     std::string lines;
     if (!policy.migration_path.empty())
         lines = fmt::format("migration_path = \"{}\"\n", policy.migration_path);
     if (!policy.migration_exclude.empty())
         lines += fmt::format("migration_exclude = [\"{}\"]\n",
                              fmt::join(policy.migration_exclude, "\", \""));
+    if (!policy.detour_over.empty())
+        lines += fmt::format("detour_over = [\"{}\"]\n", fmt::join(policy.detour_over, "\", \""));
     return lines;
 }
 
@@ -78,7 +84,7 @@ RecoveryPolicy read_recovery(const Section& table, const std::vector<PathConfig>
     policy.probe_vlans = table.flag("probe_vlans").value_or(false);
     policy.power_on = table.flag("power_on").value_or(false);
     policy.mend_bonds = table.flag("mend_bonds").value_or(false);
-    read_migration_paths(table, paths, policy);
+    read_paths(table, paths, policy);
     const Duration timeout =
         table.duration("storage_timeout", "90s").value_or(policy.storage_timeout);
     if (timeout >= storage_timeout_min && timeout <= storage_timeout_max)
@@ -91,14 +97,14 @@ RecoveryPolicy read_recovery(const Section& table, const std::vector<PathConfig>
     return policy;
 }
 
-/// Leaves out `mend_bonds` and the migration paths while they have their defaults.
+/// Leaves out `mend_bonds` and the keys that name paths while they have their defaults.
 std::string render_recovery(const RecoveryPolicy& policy) {
     return fmt::format(
         "\n[recovery]\non_storage_loss = \"{}\"\nstorage_timeout = \"{}\"\nfence_unguarded = {}\n"
         "on_network_loss = \"{}\"\nprobe_vlans = {}\npower_on = {}\n{}{}",
         word(policy.on_storage_loss), text(policy.storage_timeout), policy.fence_unguarded,
         word(policy.on_network_loss), policy.probe_vlans, policy.power_on,
-        policy.mend_bonds ? "mend_bonds = true\n" : "", render_migration_paths(policy));
+        policy.mend_bonds ? "mend_bonds = true\n" : "", render_paths(policy));
 }
 
 std::vector<std::string> recovery_effects(const RecoveryPolicy& before, const RecoveryPolicy& now,
@@ -133,6 +139,11 @@ std::vector<std::string> recovery_effects(const RecoveryPolicy& before, const Re
     add(before.power_on, now.power_on,
         "a host that was fenced for silence is powered on again, once a day at most",
         "a fenced host stays off");
+    if (before.detour_over != now.detour_over)
+        all.push_back(now.detour_over.empty()
+                          ? "no path stands in for one that has failed"
+                          : fmt::format("the traffic of a path that has failed goes over {}",
+                                        fmt::join(now.detour_over, " or ")));
     add_migration_effects(before, now, all);
     const auto is_allowed = [&](const AgreedPath& path) {
         return is_ip(path.kind) && std::ranges::count(now.migration_exclude, path.name) == 0;

@@ -133,6 +133,8 @@ Level level_of(const ClusterEntry& entry) {
     if (target != nullptr && target->discards_memory) return 5;
     if (checks_power_off(entry)) return 5;
     if (is_one_of<TokenUsed>(entry)) return 5;
+    const auto* recovery = std::get_if<RecoveryPolicySet>(&entry.body);
+    if (recovery != nullptr && !recovery->policy.detour_over.empty()) return 5;
     const auto* drifted = std::get_if<VmDrifted>(&entry.body);
     if (drifted != nullptr && drifted->what == VmDrift::What::unwatched) return 5;
     if (is_one_of<HardwareReported, ShutdownSet, DevicesContradicted, DevicesConfirmed,
@@ -142,7 +144,6 @@ Level level_of(const ClusterEntry& entry) {
     if (has_token_expiry(entry)) return 4;
     const auto* guarded = std::get_if<VmGuarded>(&entry.body);
     if (guarded != nullptr && guarded->based_on) return 4;
-    const auto* recovery = std::get_if<RecoveryPolicySet>(&entry.body);
     if (recovery != nullptr &&
         (!recovery->policy.migration_path.empty() || !recovery->policy.migration_exclude.empty() ||
          recovery->policy.mend_bonds || recovery->policy.on_network_loss == OnNetworkLoss::recover))

@@ -64,6 +64,7 @@ void add(Digest& digest, const RecoveryPolicy& policy) {
     if (!policy.migration_path.empty()) digest.add("migration_path " + policy.migration_path);
     for (const std::string& path : policy.migration_exclude)
         digest.add("migration_exclude " + path);
+    for (const std::string& path : policy.detour_over) digest.add("detour_over " + path);
 }
 
 /// What members compare in their beats: all that the state says of the configuration.

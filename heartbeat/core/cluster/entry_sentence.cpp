@@ -364,6 +364,7 @@ class Teller {
         if (!policy.migration_path.empty()) paths = ", migration_path " + policy.migration_path;
         for (const std::string& path : policy.migration_exclude)
             paths += ", migration_exclude " + path;
+        for (const std::string& path : policy.detour_over) paths += ", detour_over " + path;
         return fmt::format(
             "set the recovery policy: on_storage_loss {}, storage_timeout {}, fence_unguarded {}, "
             "on_network_loss {}, probe_vlans {}, power_on {}{}{}",

@@ -69,11 +69,15 @@ EntryRefusal set_recovery_policy(ClusterState& state, const RecoveryPolicySet& e
         return EntryRefusal::malformed;
     std::vector<std::string> named = entry.policy.migration_exclude;
     if (!entry.policy.migration_path.empty()) named.push_back(entry.policy.migration_path);
-    for (const std::string& name : named) {
-        const auto path = std::ranges::find(state.paths, name, &AgreedPath::name);
-        if (path == state.paths.end() || !is_ip(path->kind) || std::ranges::count(named, name) > 1)
-            return EntryRefusal::malformed;
-    }
+    const auto are_ip_paths = [&](const std::vector<std::string>& names) {
+        return std::ranges::all_of(names, [&](const std::string& name) {
+            const auto path = std::ranges::find(state.paths, name, &AgreedPath::name);
+            return path != state.paths.end() && is_ip(path->kind) &&
+                   std::ranges::count(names, name) == 1;
+        });
+    };
+    if (!are_ip_paths(named) || !are_ip_paths(entry.policy.detour_over))
+        return EntryRefusal::malformed;
     return std::exchange(state.recovery, entry.policy) == entry.policy ? EntryRefusal::already
                                                                        : EntryRefusal::none;
 }

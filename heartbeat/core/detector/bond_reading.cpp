@@ -24,14 +24,7 @@ Passage one_way_passage(PathStatus status) {
 }
 
 std::optional<Passage> beats_pass(const BondEvidence& evidence, PathId path, std::size_t peer) {
-    const std::size_t self = evidence.roster.self();
-    const PathStatus here = status_on(evidence.matrix.view(self).of[peer], path);
-    const PathStatus there = status_on(evidence.matrix.view(peer).of[self], path);
-    if (here == off_status || there == off_status) return std::nullopt;
-    const Passage in = one_way_passage(here);
-    const Passage out = one_way_passage(there);
-    if (in == Passage::fails || out == Passage::fails) return Passage::fails;
-    return in == out ? in : Passage::unknown;
+    return beats_between(evidence.matrix, evidence.roster.self(), peer, path);
 }
 
 std::optional<Passage> probes_pass(const BondEvidence& evidence, PathId path, std::size_t peer) {
@@ -67,6 +60,17 @@ bool is_bond_split(const BondEvidence& evidence, PassageTest test, const BondRea
 }
 
 }  // namespace
+
+std::optional<Passage> beats_between(const Matrix& matrix, std::size_t self, std::size_t peer,
+                                     PathId path) {
+    const PathStatus here = status_on(matrix.view(self).of[peer], path);
+    const PathStatus there = status_on(matrix.view(peer).of[self], path);
+    if (here == off_status || there == off_status) return std::nullopt;
+    const Passage in = one_way_passage(here);
+    const Passage out = one_way_passage(there);
+    if (in == Passage::fails || out == Passage::fails) return Passage::fails;
+    return in == out ? in : Passage::unknown;
+}
 
 void add_evidence(BondReading& bond, const BondEvidence& evidence) {
     std::vector<std::size_t> living;

@@ -7,7 +7,9 @@
 #include "heartbeat/core/detector/matrix.hpp"
 #include "heartbeat/core/detector/roster.hpp"
 
+#include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -47,6 +49,10 @@ struct BondEvidence {
     const FullSizeWatch& probes;
     Instant now;
 };
+
+/// Whether heartbeats pass both ways on the path. Nothing: one of the two is not on it.
+std::optional<Passage> beats_between(const Matrix& matrix, std::size_t self, std::size_t peer,
+                                     PathId path);
 
 /// Sets `ip`, `split`, and each leg's `beats` and `full_size`. The caller sets all else.
 void add_evidence(BondReading& bond, const BondEvidence& evidence);

@@ -62,6 +62,10 @@ std::string log_line(const Transition& transition) {
         case Transition::Kind::vm:
             line += fmt::format(" finding={}->{}", transition.from, transition.to);
             break;
+        case Transition::Kind::detour:
+            line += fmt::format(" path={} detour={}->{}", transition.path, transition.from,
+                                transition.to);
+            break;
         case Transition::Kind::leg: return leg_line(transition);
         case Transition::Kind::flapping:
             line += transition.path.empty() ? "" : fmt::format(" path={}", transition.path);

@@ -28,13 +28,14 @@ struct Transition {
         flapping,       ///< a path or leg goes up and down all the time, or is calm again
         final_log,      ///< one of a hung peer's last log lines, read from its memory
         vm,             ///< a finding about a guarded VM begins or ends on `peer`
+        detour,         ///< the path that carries this node's traffic on `path` to the peer
     };
 
     Kind kind = Kind::verdict;
     Instant when;
     std::string observer;  ///< node names and path names, as configured
     std::string peer;
-    std::string path;  ///< of `path`, `leg` (all that go over its bond) and `flapping` alone
+    std::string path;  ///< of `path`, `leg` (all that go over its bond), `flapping`, `detour`
     std::string from;  ///< words of docs/internals/verdicts.md
     std::string to;
     std::string facts;   ///< key=value, for machines; may be empty
@@ -60,6 +61,7 @@ constexpr std::string_view word(Transition::Kind kind) {
         case Transition::Kind::flapping: return "flapping";
         case Transition::Kind::final_log: return "last-words";
         case Transition::Kind::vm: return "vm";
+        case Transition::Kind::detour: return "detour";
     }
     return "?";
 }

@@ -69,6 +69,10 @@ bool may_switch_outlets(std::string_view agent) {
     return is_listed(agent, power_strips) || kind_of_agent(agent) == AgentKind::unknown;
 }
 
+bool may_shut_network_ports(std::string_view agent) {
+    return agent == "fence_ifmib" || kind_of_agent(agent) != AgentKind::storage;
+}
+
 std::optional<FenceConfigError> objection_to_agent(std::string_view agent) {
     for (const auto& [name, why] : without_proof) {
         if (name == agent)

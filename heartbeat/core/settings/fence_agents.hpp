@@ -26,6 +26,9 @@ AgentKind kind_of_agent(std::string_view agent);
 /// True if the agent's plugs may be outlets of a power strip, and not blades or virtual machines.
 bool may_switch_outlets(std::string_view agent);
 
+/// For an agent that cuts storage. False only if it is known to leave the IP networks alone.
+bool may_shut_network_ports(std::string_view agent);
+
 /// The reason why a device must not be asked for a proof.
 struct FenceConfigError {
     std::string what;

@@ -53,6 +53,8 @@ struct RecoveryPolicy {
     /// Live migrations take this path while it works; empty: the hypervisor's usual network.
     std::string migration_path{};
     std::vector<std::string> migration_exclude{};  ///< the paths that no live migration takes
+    /// The paths that may carry the traffic of one that has failed; empty: no detours.
+    std::vector<std::string> detour_over{};
 
     friend bool operator==(const RecoveryPolicy&, const RecoveryPolicy&) = default;
 };

@@ -37,6 +37,7 @@ bool is_alert(const Transition& transition) {
         // Nobody notices it before the bond's last leg goes. That another one is in use is no news.
         case Kind::leg: return transition.to != "in-use";
         case Kind::path:
+        case Kind::detour:
         case Kind::stall:
         case Kind::coordinator:
         case Kind::agreed:

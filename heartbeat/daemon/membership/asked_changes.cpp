@@ -24,15 +24,18 @@ tl::unexpected<wire::ErrorMessage> refused(std::string why, std::string remedy) 
                                              std::move(why), std::move(remedy)});
 }
 
+/// `feature` is the subject of the sentence.
+tl::unexpected<wire::ErrorMessage> needs_upgrade(std::string_view feature) {
+    return refused(fmt::format("{} needs release {} on all nodes", feature, first_version_of(5)),
+                   "finish the upgrade first: `inquest status` shows the versions");
+}
+
 class Translator {
  public:
     Translator(const ClusterState& state, const AskedHere& here) : state_(state), here_(here) {}
 
     Answer operator()(const wire::InviteChange& change) const {
-        if (state_.level < keyless_token_level)
-            return refused(fmt::format("`inquest invite` needs release {} on all nodes",
-                                       first_version_of(keyless_token_level)),
-                           "finish the upgrade first: `inquest status` shows the versions");
+        if (state_.level < keyless_token_level) return needs_upgrade("`inquest invite`");
         AgreedMember member{.id = state_.next_id(),
                             .name = change.name,
                             .role = change.role,
@@ -210,6 +213,8 @@ class Translator {
     }
 
     Answer operator()(const wire::RecoveryChange& change) const {
+        if (!change.policy.detour_over.empty() && state_.level < 5)
+            return needs_upgrade("detour_over");
         return AskedChange{RecoveryPolicySet{change.policy}, {}};
     }
 

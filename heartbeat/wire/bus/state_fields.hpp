@@ -182,6 +182,9 @@ void fields(Pack& pack, typename Pack::template Of<RecoveryPolicy>& policy) {
         pack.list(policy.migration_exclude, paths_max,
                   [&](auto& path) { pack.text(path, name_bytes_max); });
     }
+    if (pack.level() >= 5)
+        pack.list(policy.detour_over, paths_max,
+                  [&](auto& path) { pack.text(path, name_bytes_max); });
     pack.must(pack.level() >= 4 || policy.on_network_loss != OnNetworkLoss::recover);
     pack.must(policy.storage_timeout >= storage_timeout_min &&
               policy.storage_timeout <= storage_timeout_max);

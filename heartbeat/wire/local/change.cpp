@@ -283,6 +283,7 @@ void change_fields(Pack& pack, typename Pack::template Of<RecoveryChange>& chang
     pack.optional("migration_path", change.policy.migration_path, name_form);
     pack.optional("migration_exclude", change.policy.migration_exclude,
                   token_list(paths_max, name_bytes_max));
+    pack.optional("detour_over", change.policy.detour_over, token_list(paths_max, name_bytes_max));
 }
 
 template <typename Pack>

@@ -210,6 +210,7 @@ void Oracle::told(const World& world, std::size_t host, const Transition& transi
         case Transition::Kind::lease:
         case Transition::Kind::watchdog:
         case Transition::Kind::final_log:
+        case Transition::Kind::detour:
         case Transition::Kind::vm:
         case Transition::Kind::space:
         case Transition::Kind::fencing:

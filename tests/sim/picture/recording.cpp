@@ -111,6 +111,7 @@ void Recording::told(const World& world, std::size_t host, const Transition& tra
         case Transition::Kind::lease:
         case Transition::Kind::watchdog:
         case Transition::Kind::final_log:
+        case Transition::Kind::detour:
         case Transition::Kind::vm:
         case Transition::Kind::space:
         case Transition::Kind::fencing:
