@@ -24,6 +24,7 @@ FOLDERS = (
 PAIRS = (
     "heartbeat/machine/marks", "tests/unit/ledger/world", "tests/unit/ledger/trouble",
     "tests/unit/agreement/world", "heartbeat/watchdog/drivers", "vmguard/proxmox/config/startup",
+    "tests/unit/core/node/cluster",
 )
 # Further sources of those worlds, and single headers.
 PARTS = (
@@ -34,7 +35,7 @@ PARTS = (
 # Unit tests of rules that no simulated world reaches: all its members run one release, and
 # propose only sound entries.
 UNITS = (
-    "config/truncation", "watchdog/drivers",
+    "config/truncation", "watchdog/drivers", "core/detector/detour_rule",
     "core/cluster/levels", "agreement/levels", "guests/duties", "vmguard/reconciler",
     "vmguard/migrations", "vmguard/hook_answers", "vmguard/extra_disks",
     "vmguard/following", "vmguard/domain_claims", "core/cluster/self_fencing",

@@ -5,20 +5,20 @@
 #include <algorithm>
 #include <chrono>
 #include <cstdint>
+#include <utility>
 
 namespace inquest {
 namespace {
 
-/// With `path_limit` that is under a second, so the route is there for TCP's third retransmission.
-constexpr Duration detour_fault_time = std::chrono::milliseconds(500);
-/// A bond changes legs within this time.
-constexpr Duration detour_bond_time = std::chrono::seconds(2);
-/// A detour that has carried nothing for this long goes.
+/// A bond leaves a leg that loses full-size frames within this time.
+constexpr Duration detour_bond_size_time = std::chrono::seconds(10);
+/// A detour that has carried nothing for this long goes. Each further one gets twice the time: it
+/// needs the peer's route too, and the two ends may try at different times.
 constexpr Duration detour_trial_time = std::chrono::seconds(10);
 /// A path must have worked for this long before the traffic returns. Each relapse doubles it.
 constexpr Duration detour_hold_min = std::chrono::seconds(30);
-/// The pause after a detour that has carried nothing. Each further one doubles it.
-constexpr Duration detour_rest_min = std::chrono::seconds(30);
+/// The pause after a detour that has carried nothing.
+constexpr Duration detour_rest_time = std::chrono::seconds(30);
 constexpr int detour_doublings_max = 4;
 /// A fault is a relapse until this time after the return.
 constexpr Duration detour_relapse_time = std::chrono::minutes(10);
@@ -27,10 +27,39 @@ Duration doubled(Duration first, int times) {
     return first * (1 << std::min(times, detour_doublings_max));
 }
 
+/// With `path_limit` that is under a second, so the route is there for TCP's third retransmission.
+/// The paths of a peer that dies fall silent up to one interval apart.
+Duration detour_fault_time(const DetourEvidence& evidence) {
+    return std::max<Duration>(std::chrono::milliseconds(500),
+                              2 * evidence.cluster.timing.beat_interval);
+}
+
+FullSize sizes_on(const DetourEvidence& evidence, PathId path, std::size_t peer) {
+    if (evidence.sizes == nullptr) return FullSize::unknown;
+    return evidence.sizes->state(path, evidence.roster.id(peer));
+}
+
 Passage beats_on(const DetourEvidence& evidence, PathId path, std::size_t peer) {
     if (!evidence.matrix.current(peer, evidence.now)) return Passage::fails;
     return beats_between(evidence.matrix, evidence.roster.self(), peer, path)
         .value_or(Passage::unknown);
+}
+
+/// Ceph and ssh hang on a path that carries only small frames.
+Passage traffic_fits(const DetourEvidence& evidence, PathId path, std::size_t peer) {
+    const Passage beats = beats_on(evidence, path, peer);
+    const bool is_narrow = sizes_on(evidence, path, peer) == FullSize::lost;
+    return beats == Passage::works && is_narrow ? Passage::fails : beats;
+}
+
+/// A bond with a leg that works gets the time to change to it.
+Duration wait_for_detour(const DetourEvidence& evidence, PathId path, std::size_t peer) {
+    const bool has_spare_leg = std::ranges::any_of(
+        evidence.paths[path.value].legs,
+        [&](PathId leg) { return traffic_fits(evidence, leg, peer) == Passage::works; });
+    if (!has_spare_leg) return detour_fault_time(evidence);
+    return beats_on(evidence, path, peer) == Passage::works ? detour_bond_size_time
+                                                            : 4 * detour_fault_time(evidence);
 }
 
 bool is_ip_between(const DetourEvidence& evidence, std::size_t path, std::size_t peer) {
@@ -53,10 +82,12 @@ bool may_stand_in(const DetourEvidence& evidence, PathId over, std::size_t peer,
 /// The first that works; after a detour that has carried nothing, the next one.
 std::optional<PathId> stand_in(const DetourEvidence& evidence, std::size_t peer, PathId path,
                                int failures) {
+    const bool is_only_narrow = beats_on(evidence, path, peer) == Passage::works;
     std::vector<PathId> fit;
     for (std::size_t index = 0; index < evidence.roster.path_count(); ++index) {
         const PathId over(static_cast<std::uint8_t>(index));
         if (beats_on(evidence, over, peer) == Passage::works &&
+            (!is_only_narrow || sizes_on(evidence, over, peer) == FullSize::passes) &&
             may_stand_in(evidence, over, peer, path))
             fit.push_back(over);
     }
@@ -96,15 +127,15 @@ std::vector<DetourChange> DetourRule::step(const DetourEvidence& evidence) {
             if (peer == roster.self() || !roster.carries_ip(index)) continue;
             const PathId path(static_cast<std::uint8_t>(index));
             Way& way = ways_[{roster.id(peer), path}];
-            const Passage beats = beats_on(evidence, path, peer);
+            const Passage passage = traffic_fits(evidence, path, peer);
             // A node that has stalled cannot tell.
-            if (beats != Passage::unknown) {
+            if (passage != Passage::unknown) {
                 // The paths of a peer that comes back return one after the other.
-                way.failing.follow(beats == Passage::fails && stand_in(evidence, peer, path, 0),
+                way.failing.follow(passage == Passage::fails && stand_in(evidence, peer, path, 0),
                                    evidence.now);
-                way.working.follow(beats == Passage::works, evidence.now);
+                way.working.follow(passage == Passage::works, evidence.now);
             }
-            if (beats == Passage::works) way.failures = 0;
+            if (passage == Passage::works) way.failures = 0;
             auto next = way.over ? review(way, evidence, peer, path, *way.over)
                                  : begin(way, evidence, peer, path);
             if (!next) continue;
@@ -118,18 +149,21 @@ std::vector<DetourChange> DetourRule::step(const DetourEvidence& evidence) {
 
 std::optional<DetourRule::Decision> DetourRule::begin(Way& way, const DetourEvidence& evidence,
                                                       std::size_t peer, PathId path) {
-    if (!way.failing.since || evidence.now < way.rests_until) return std::nullopt;
-    const bool has_spare_leg = std::ranges::any_of(
-        evidence.paths[path.value].legs,
-        [&](PathId leg) { return beats_on(evidence, leg, peer) == Passage::works; });
-    if (!way.failing.has_lasted(has_spare_leg ? detour_bond_time : detour_fault_time, evidence.now))
+    if (!way.failing.since || traffic_fits(evidence, path, peer) != Passage::fails ||
+        !way.failing.has_lasted(wait_for_detour(evidence, path, peer), evidence.now))
+        return std::nullopt;
+    // Where a firewall drops only the heartbeats, another attempt would break what works.
+    if (way.failures > 0 && (evidence.now < way.rests_until ||
+                             evidence.traffic(path, evidence.roster.id(peer)) == Passage::works))
         return std::nullopt;
     const std::optional<PathId> over = stand_in(evidence, peer, path, way.failures);
     if (!over) return std::nullopt;
     const bool is_relapse =
         way.returned != Instant() && evidence.now - way.returned < detour_relapse_time;
     way.relapses = is_relapse ? way.relapses + 1 : 0;
-    return Decision{over, evidence.roster.path_name(path.value) + " has failed"};
+    const bool is_narrow = beats_on(evidence, path, peer) == Passage::works;
+    return Decision{over, evidence.roster.path_name(path.value) +
+                              (is_narrow ? " loses full-size frames" : " has failed")};
 }
 
 std::optional<DetourRule::Decision> DetourRule::review(Way& way, const DetourEvidence& evidence,
@@ -142,10 +176,11 @@ std::optional<DetourRule::Decision> DetourRule::review(Way& way, const DetourEvi
     const Passage beats = beats_on(evidence, over, peer);
     const Passage traffic = evidence.traffic(path, evidence.roster.id(peer));
     way.over_failing.follow(beats == Passage::fails, now);
-    way.unused.follow(traffic == Passage::fails, now);
+    // A peer that is not heard at all may only have stopped its daemon, and still need the route.
+    way.unused.follow(traffic == Passage::fails && evidence.matrix.current(peer, now), now);
     if (traffic == Passage::works) way.failures = 0;
 
-    const bool has_failed = way.over_failing.has_lasted(detour_fault_time, now);
+    const bool has_failed = way.over_failing.has_lasted(detour_fault_time(evidence), now);
     if (way.working.since) {
         if (!has_failed && !way.unused.has_lasted(detour_trial_time, now) &&
             !way.working.has_lasted(doubled(detour_hold_min, way.relapses), now))
@@ -154,11 +189,15 @@ std::optional<DetourRule::Decision> DetourRule::review(Way& way, const DetourEvi
         return Decision{std::nullopt, name + " works again"};
     }
     // A stand-in that is only congested is still better than a path that is dead.
-    if (const auto next = has_failed ? stand_in(evidence, peer, path, 0) : std::nullopt)
-        return Decision{next, other + " has failed too"};
-    if (!way.unused.has_lasted(detour_trial_time, now)) return std::nullopt;
-    if (has_failed) return Decision{std::nullopt, other + " has failed too"};
-    way.rests_until = after(now, doubled(detour_rest_min, way.failures++));
+    if (has_failed && traffic != Passage::works) {
+        const std::optional<PathId> next = stand_in(evidence, peer, path, 0);
+        if (next || beats_on(evidence, path, peer) == Passage::works ||
+            way.unused.has_lasted(detour_trial_time, now))
+            return Decision{next, other + " has failed too"};
+    }
+    if (!way.unused.has_lasted(doubled(detour_trial_time, way.failures), now)) return std::nullopt;
+    ++way.failures;
+    way.rests_until = after(now, detour_rest_time);
     return Decision{std::nullopt, "no traffic has passed over " + other};
 }
 

@@ -8,6 +8,7 @@
 #include "heartbeat/base/ids.hpp"
 #include "heartbeat/base/time.hpp"
 #include "heartbeat/core/detector/bond_reading.hpp"
+#include "heartbeat/core/detector/full_size.hpp"
 #include "heartbeat/core/detector/matrix.hpp"
 #include "heartbeat/core/detector/roster.hpp"
 #include "heartbeat/core/settings/config.hpp"
@@ -55,6 +56,7 @@ struct DetourEvidence {
     std::function<Passage(PathId, MemberId)> traffic;
     bool is_armed = false;
     Instant now;
+    const FullSizeWatch* sizes = nullptr;  ///< with it, a path that loses full-size frames fails
 };
 
 /// True if a fence device may cut that member off by a switch port, which a detour would go round.
