@@ -279,6 +279,16 @@ TEST_CASE("the settings for migrations read back, and name only IP paths") {
     }
 }
 
+TEST_CASE("detour_over reads back, names only IP paths, and is left out while it is empty") {
+    ClusterState state = agreed_cluster();
+    state.recovery = RecoveryPolicy{.detour_over = {state.paths.front().name}};
+    CHECK(read_back(state).cluster.recovery == state.recovery);
+    state.recovery = RecoveryPolicy{.detour_over = {"none"}};
+    CHECK_FALSE(read_cluster_alone(render(state)));
+    state.recovery = RecoveryPolicy{};
+    CHECK(render(state).find("detour_over") == std::string::npos);
+}
+
 TEST_CASE("a wrong migration_path lists the paths, and excluding them all warns") {
     ClusterState state = agreed_cluster();
     RecoveryPolicy policy;

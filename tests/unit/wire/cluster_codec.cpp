@@ -85,6 +85,18 @@ TEST_CASE("cluster codec: more than 32 members have a form from level 2 on") {
     CHECK_FALSE(wire::decode_entry(bytes).has_value());
 }
 
+TEST_CASE("cluster codec: detour_over makes an entry of level 5, and is part of the state") {
+    RecoveryPolicy policy{.mend_bonds = true};
+    CHECK(wire::level_of_entry(wire::encode(entry(RecoveryPolicySet{policy}))) == 4);
+    ClusterState state = cluster_of(3, 5).state;
+    policy.detour_over = {state.paths.front().name};
+    const Bytes bytes = wire::encode(entry(RecoveryPolicySet{policy}));
+    CHECK(wire::level_of_entry(bytes) == 5);
+    CHECK((wire::decode_entry(bytes) == entry(RecoveryPolicySet{policy})));
+    state.recovery = policy;
+    CHECK((wire::decode_state(wire::encode(state)) == state));
+}
+
 TEST_CASE("cluster codec: the largest entry fits the ledger") {
     std::size_t largest = 0;
     for (const ClusterEntry& said : one_of_each()) {

@@ -57,6 +57,18 @@ TEST_CASE("levels: what came with a level is refused below it") {
     CHECK(guests.tell(FenceDeviceSet{san_that_covers({"rbd:vms"})}) == "accepted");
 }
 
+TEST_CASE("levels: detours need level 5, and paths that the cluster has") {
+    VmsTold old(3, 4);
+    const std::string path = old.told.state.paths.front().name;
+    const RecoveryPolicySet set{{.detour_over = {path}}};
+    CHECK(old.tell(set) == "old-level");
+    CHECK(old.tell(RecoveryPolicySet{{.mend_bonds = true}}) == "accepted");
+    VmsTold guests(3, 5);
+    CHECK(guests.tell(RecoveryPolicySet{{.detour_over = {"none"}}}) == "malformed");
+    CHECK(guests.tell(RecoveryPolicySet{{.detour_over = {path, path}}}) == "malformed");
+    CHECK(guests.tell(set) == "accepted");
+}
+
 TEST_CASE("level 1: a cluster has 32 members") {
     CHECK(cluster_of(32, 1).tell(Invited{newcomer(33)}) == EntryRefusal::no_room);
 }
