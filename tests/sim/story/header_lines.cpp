@@ -27,6 +27,7 @@ constexpr std::array headers{
     HeaderEntry{"without", "NODE PATH", 2, Times::often},
     HeaderEntry{"bond", "PATH LEG LEG", 3},
     HeaderEntry{"ceph", "PATH", 1},
+    HeaderEntry{"detours", "PATH...", 1},
     HeaderEntry{"vms", "COUNT", 1},
     HeaderEntry{"fence", "LEVEL...", 1},
     HeaderEntry{"level", "N", 1},

@@ -7,6 +7,7 @@
 #include "tests/sim/story/verbs.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 
@@ -211,6 +212,8 @@ std::string text(const Scenario& scenario) {
                             name(bond->legs[1]));
     }
     if (scenario.ceph) text += fmt::format("ceph {}\n", cluster.paths[scenario.ceph->value].name);
+    if (cluster.recovery && !cluster.recovery->detour_over.empty())
+        text += fmt::format("detours {}\n", fmt::join(cluster.recovery->detour_over, " "));
     if (scenario.level != supported_level) text += fmt::format("level {}\n", scenario.level);
     if (scenario.overtime > Duration::zero())
         text += fmt::format("overtime {}\n", length_text(scenario.overtime));

@@ -50,6 +50,7 @@ class TopologyReader {
         if (understood_) read_ceph();
         read_furniture();
         read_level();
+        if (understood_) read_detours();
         read_overtime();
         read_seed();
         if (!understood_) return Understood::no;
@@ -105,6 +106,21 @@ class TopologyReader {
         if (found->words.size() > 2 || path == paths.end() || !is_ip(path->kind))
             return lines_.note(*found, "takes one IP path", "name the path of Ceph's network");
         scenario_.ceph = PathId(static_cast<std::uint8_t>(path - paths.begin()));
+    }
+
+    void read_detours() {
+        const Line* found = lines_.find("detours");
+        if (!found) return;
+        if (scenario_.level < 5) return lines_.note(*found, "needs level 5", "remove `level`");
+        const auto& paths = cluster().paths;
+        std::vector<std::string>& over = cluster().recovery.emplace().detour_over;
+        for (const std::string_view name : Words(found->words).subspan(1)) {
+            const auto path = std::ranges::find(paths, name, &PathConfig::name);
+            if (path == paths.end() || !is_ip(path->kind) || std::ranges::count(over, name) > 0)
+                return lines_.note(*found, "takes IP paths, each once",
+                                   "name the paths that may carry the traffic of another");
+            over.push_back(path->name);
+        }
     }
 
     void read_seed() {

@@ -51,6 +51,7 @@ constexpr std::uint64_t parts_salt = 0x7061727473212121;
 constexpr std::uint64_t replicas_salt = 0x7265706c69636173;
 constexpr std::uint64_t options_salt = 0x6f7074696f6e7321;
 constexpr std::uint64_t unguarded_salt = 0x756e677561726421;
+constexpr std::uint64_t detours_salt = 0x6465746f75727321;
 
 /// Each part has dice of its own, so that the others stay the same whatever it draws.
 using Part = void (*)(Dice&, Scenario&, Duration);
@@ -73,6 +74,7 @@ Scenario draw_ceph_world(std::uint64_t seed, const Drawing& drawing) {
     Dice dice(seed);
     Scenario scenario = draw_ceph_cluster(dice, drawing);
     scenario.seed = seed;
+    draw_part(draw_ceph_network, detours_salt, scenario, length);
     scenario.events = {{.when = length + 15s, .verb = Verb::end}};
     if (dice.chance(50)) scenario.events = draw_incidents(dice, scenario.cluster, length);
     if (dice.chance(60)) draw_part(draw_administrator, administrator_salt, scenario, length);
@@ -138,6 +140,7 @@ Scenario draw(std::uint64_t seed, const Drawing& drawing) {
         Scenario chassis = draw_chassis(dice, drawing);
         chassis.name = fmt::format("seed-{}", seed);
         chassis.seed = seed;
+        draw_part(draw_ceph_network, detours_salt, chassis, drawing.length);
         return chassis;
     }
     const bool has_ceph = dice.chance(50) && may_have_ceph;

@@ -120,4 +120,10 @@ Scenario draw_ceph_cluster(Dice& dice, Drawing drawing) {
     return scenario;
 }
 
+void draw_ceph_network(Dice& dice, Scenario& scenario, Duration /*length*/) {
+    if (!dice.chance(50)) return;
+    scenario.ceph = scenario.cluster.members.front().paths.back();
+    scenario.cluster.recovery = RecoveryPolicy{.detour_over = {"lan", "ib"}};
+}
+
 }  // namespace inquest::sim

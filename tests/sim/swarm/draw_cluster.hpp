@@ -15,5 +15,7 @@ ClusterConfig draw_cluster_as_set_up(Dice& dice, const Drawing& drawing);
 /// Three or four nodes with Ceph, a bond of two ports, InfiniBand, BMCs and VMs, and no events yet.
 /// Pre: the drawing allows three or four nodes.
 Scenario draw_ceph_cluster(Dice& dice, Drawing drawing);
+/// Half of those clusters have their Ceph on InfiniBand, and detours.
+void draw_ceph_network(Dice& dice, Scenario& scenario, Duration length);
 
 }  // namespace inquest::sim

@@ -205,6 +205,8 @@ void Shrinker::drop_paths() {
         if (best_.cluster.paths.size() <= 1 || keeps_number(best_, place) || runs_ <= 0) return;
         Scenario smaller = best_;
         auto& paths = smaller.cluster.paths;
+        if (auto& policy = smaller.cluster.recovery)
+            std::erase(policy->detour_over, paths[place].name);
         paths.erase(paths.begin() + static_cast<std::ptrdiff_t>(place));
         for (MemberConfig& member : smaller.cluster.members) without_path(member.paths, place);
         rewrite(smaller, [&](Event& event) { without_path(event.paths, place); });

@@ -128,11 +128,12 @@ ledger::Restored beginning(const ClusterState& state) {
     return restored;
 }
 
-RecoveryPolicy proposed_recovery() {
+RecoveryPolicy proposed_recovery(const std::optional<RecoveryPolicy>& before) {
     return {.on_storage_loss = OnStorageLoss::recover,
             .on_network_loss = OnNetworkLoss::recover,
             .power_on = true,
-            .mend_bonds = true};
+            .mend_bonds = true,
+            .detour_over = before.value_or(RecoveryPolicy{}).detour_over};
 }
 
 }  // namespace inquest::sim

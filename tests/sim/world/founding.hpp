@@ -5,6 +5,8 @@
 #include "heartbeat/ledger/snapshot.hpp"
 #include "tests/sim/world/timeline.hpp"
 
+#include <optional>
+
 namespace inquest::sim {
 
 std::string address_of(std::size_t place, PathId path);
@@ -21,7 +23,7 @@ ledger::Restored beginning(const ClusterState& state);
 AgreedMember invited(const ClusterConfig& machines, std::size_t place, MemberId id,
                      const SecretDigest& invitation);
 
-/// What `inquest setup` proposes.
-RecoveryPolicy proposed_recovery();
+/// What `inquest setup` proposes. The detours stay as they were `before`.
+RecoveryPolicy proposed_recovery(const std::optional<RecoveryPolicy>& before);
 
 }  // namespace inquest::sim

@@ -11,6 +11,7 @@
 #include "heartbeat/agreement/self_reports.hpp"
 #include "heartbeat/base/random.hpp"
 #include "heartbeat/core/detector/bond_rule.hpp"
+#include "heartbeat/core/detector/detour_rule.hpp"
 #include "heartbeat/core/detector/full_size.hpp"
 #include "heartbeat/core/node/node.hpp"
 #include "heartbeat/core/node/supervisor_beats.hpp"
@@ -111,7 +112,9 @@ class Host {
         BondRule bond{};
         Moment probes_due{};
         Moment bond_due{};
-        std::uint64_t targets_index = 0;  ///< of the state whose members `sizes` probes
+        std::uint64_t targets_index = 0;      ///< of the state whose members `sizes` probes
+        std::optional<DetourRule> detours{};  ///< nothing until it has read the kernel's routes
+        Moment detours_due{};
     };
     LinkRules& link_rules() { return *link_rules_; }  ///< Pre: runs()
     const LinkRules& link_rules() const { return *link_rules_; }

@@ -34,6 +34,7 @@ Network::Network(const ClusterConfig& cluster, std::uint64_t seed, std::optional
     switches_.assign(fates_.size(), Defect::none);
     wires_.resize(hosts_ * hosts_ * switch_of_.size());
     links_ = wires_;
+    routes_.resize(wires_.size());
     ports_.assign(hosts_ * switch_of_.size(), Defect::none);
     if (bond_) active_legs_.assign(hosts_, bond_->legs.front());
 }
@@ -50,8 +51,21 @@ bool Network::fits_full_size(std::size_t from, std::size_t to, PathId path) cons
 }
 
 bool Network::carries_migration(std::size_t from, std::size_t to, PathId path) const {
+    return carries_stream(from, to, path, path);
+}
+
+bool Network::routes_migration(std::size_t from, std::size_t to, PathId path) const {
+    return carries_stream(from, to, route(from, to, path), route(to, from, path));
+}
+
+void Network::clear_routes(std::size_t host) {
+    const auto first = routes_.begin() + static_cast<std::ptrdiff_t>(link(host, 0, PathId(0)));
+    std::fill_n(first, hosts_ * switch_of_.size(), std::nullopt);
+}
+
+bool Network::carries_stream(std::size_t from, std::size_t to, PathId path, PathId back) const {
     const Conditions& forth = links_[link(from, to, path)];
-    return passes(from, to, path) && passes(to, from, path) && fits_full_size(from, to, path) &&
+    return passes(from, to, path) && passes(to, from, back) && fits_full_size(from, to, path) &&
            forth.loss + forth.corrupt <= tolerable_ppm;
 }
 

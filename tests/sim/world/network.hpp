@@ -46,10 +46,22 @@ class Network {
     bool fits_full_size(std::size_t from, std::size_t to, PathId path) const;
     /// Can a guest's memory get through? TCP needs full-size frames, little loss, and its answers.
     bool carries_migration(std::size_t from, std::size_t to, PathId path) const;
+    /// The same for a connection between the two addresses on that path, by the routes of now.
+    bool routes_migration(std::size_t from, std::size_t to, PathId path) const;
     /// Does a stuck queue keep the datagrams?
     bool holds(std::size_t from, std::size_t to, PathId path) const {
         return links_[link(from, to, path)].holds;
     }
+
+    /// The path that the kernel of `from` takes to the address of `to` on `path`. Heartbeats and
+    /// probes are bound to their interface, and do not ask.
+    PathId route(std::size_t from, std::size_t to, PathId path) const {
+        return routes_[link(from, to, path)].value_or(path);
+    }
+    void set_route(std::size_t from, std::size_t to, PathId path, PathId over) {
+        routes_[link(from, to, path)] = over;
+    }
+    void clear_routes(std::size_t host);
 
     const std::optional<Bond>& bond() const { return bond_; }
     /// For the path over the bond, the path of the host's active leg; any other path is its own.
@@ -94,6 +106,7 @@ class Network {
         return host * switch_of_.size() + path.value;
     }
     bool has_link(std::size_t host, PathId path) const;
+    bool carries_stream(std::size_t from, std::size_t to, PathId path, PathId back) const;
     Conditions trace(std::size_t from, std::size_t to, PathId path) const;
     void settle();
     void set_port(const Event& event, std::size_t host, PathId path);
@@ -114,7 +127,8 @@ class Network {
     std::vector<Defect> ports_;           ///< [host][path]
     Defect trunk_ = Defect::none;
     std::optional<Bond> bond_;
-    std::vector<PathId> active_legs_;  ///< [host]
+    std::vector<PathId> active_legs_;            ///< [host]
+    std::vector<std::optional<PathId>> routes_;  ///< [from][to][path]
 };
 
 }  // namespace inquest::sim

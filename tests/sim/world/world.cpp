@@ -277,6 +277,7 @@ void World::wake(std::size_t place) {
     if (!host.is_member()) return;
     probe_sizes(place);
     mend_bond(place);
+    steer_detours(place);
     for (Watcher* watcher : watchers_) watcher->woke(*this, place);
     if (now_ >= host.leaves_at())
         host.end_daemon(Scribe::Ending::in_peace);

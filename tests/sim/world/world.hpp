@@ -163,6 +163,10 @@ class World {
     void hold(const HeldBeat& beat);
     void release_held_beats();
 
+    // Detours (world_detours.cpp).
+    void steer_detours(std::size_t place);
+    DetourRule adopt_routes(std::size_t place) const;
+
     // corosync and Ceph (world_platform.cpp).
     void begin_ceph();
     void befall_platform(const Event& event);

@@ -179,7 +179,8 @@ void World::carry_out(std::size_t from, const agreement::SendMessage& message) {
     const Bus::Parcel parcel =
         bus_.pack({host.self(), message.to, message.channel, host.signing(), message.body});
     bus_.send(parcel);
-    for (const PathId path : bus_.paths(from, *to)) {
+    for (const PathId link : bus_.paths(from, *to)) {
+        const PathId path = network_.route(from, *to, link);
         if (const auto most = network_.most_bytes(from, *to, path);
             most && bus_.size(parcel) > *most)
             continue;

@@ -77,7 +77,10 @@ void World::apply_to(const Event& event, std::size_t place) {
             else
                 start(place);
             break;
-        case Verb::power_off: host.power_off(); break;
+        case Verb::power_off:
+            host.power_off();
+            network_.clear_routes(place);
+            break;
         case Verb::hang:
             if (host.power() == Host::Power::on) host.hang(now_);
             break;
@@ -183,7 +186,10 @@ void World::apply_to(const Event& event, std::size_t place) {
         case Verb::storage_restore: restore_storage(place); break;
         case Verb::lose_disk: host.lose_disk(); break;
         case Verb::damage_disk: host.scribe().disk().damage(); break;
-        case Verb::reset: host.reset(); break;
+        case Verb::reset:
+            host.reset();
+            network_.clear_routes(place);
+            break;
         case Verb::disk_stall: host.scribe().disk().stall(now_ + event.length); break;
         case Verb::disk_fail:
             host.scribe().disk().fail(now_ + event.length);
@@ -284,10 +290,12 @@ void World::start(std::size_t place) {
     Host& host = hosts_[place];
     if (host.runs()) return;
     stays_off_[place] = false;
-    if (host.power() == Host::Power::on)
+    if (host.power() == Host::Power::on) {
         host.start_daemon(now_);
-    else
+    } else {
+        network_.clear_routes(place);
         host.power_on(now_);
+    }
     if (host.refuses_to_start()) {
         for (Watcher* watcher : watchers_) watcher->refused(*this, place, "its ledger is damaged");
     }

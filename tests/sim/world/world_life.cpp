@@ -190,7 +190,7 @@ std::optional<ClusterEntry::Body> World::body_of(const Errand& errand, std::size
     if (verb == Verb::disarm) return ArmedSet{Armed::no};
     if (verb == Verb::cluster_stop) return ClusterTargetSet{TargetRole::stopped};
     if (verb == Verb::cluster_start) return ClusterTargetSet{TargetRole::running};
-    if (verb == Verb::recovery) return RecoveryPolicySet{proposed_recovery()};
+    if (verb == Verb::recovery) return RecoveryPolicySet{proposed_recovery(state.recovery)};
     if (verb == Verb::rekey) return KeyAdded{keys_.draw(state.keys)};
     if (verb == Verb::invite || verb == Verb::join) return invitation_of(errand, asked, why_not);
     if ((verb == Verb::vm_start && errand.event.nodes.empty()) || verb == Verb::vm_stop)
@@ -357,6 +357,7 @@ void World::be_removed(std::size_t place, const std::string& word) {
     Host& host = hosts_[place];
     if (!host.is_member()) return;
     host.be_removed();
+    network_.clear_routes(place);
     for (Watcher* watcher : watchers_) watcher->removed(*this, place, word);
     if (host.leaves_at() != end_of_time) host.end_daemon(Scribe::Ending::in_peace);
 }

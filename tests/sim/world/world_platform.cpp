@@ -72,7 +72,8 @@ void World::follow_platform() {
     if (!ceph_ || !setup_.ceph) return;
     // Ceph needs full-size frames, and loss only slows it down.
     const auto passes = [this, path = *setup_.ceph](std::size_t from, std::size_t to) {
-        return passes_others(network_, from, to, path) && network_.fits_full_size(from, to, path);
+        const PathId way = network_.route(from, to, path);
+        return passes_others(network_, from, to, way) && network_.fits_full_size(from, to, way);
     };
     ceph_->update(mesh_of(hosts_.size(), passes), living, now_);
     for (std::size_t place = 0; place < hosts_.size(); ++place) follow_ceph(*ceph_, place);
@@ -85,8 +86,8 @@ void World::follow_corosync(Corosync& rings, const HostSet& living) {
         if (guard != nullptr && guard->hypervisor().is_corosync_cut(now_)) return false;
         return std::ranges::any_of(bus_.paths(from, to), [&](PathId path) {
             return setup_.cluster.paths[path.value].kind == PathKind::udp &&
-                   passes_others(network_, from, to, path) &&
-                   passes_others(network_, to, from, path);
+                   passes_others(network_, from, to, network_.route(from, to, path)) &&
+                   passes_others(network_, to, from, network_.route(to, from, path));
         });
     };
     rings.update(mesh_of(hosts_.size(), passes), living, now_);

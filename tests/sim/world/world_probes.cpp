@@ -1,6 +1,7 @@
 // The routine probes of fence devices. This is the part of
 // heartbeat/daemon/membership/fence_runner.cpp that runs them.
 #include "heartbeat/wire/bus/power_reply.hpp"
+#include "tests/sim/world/other_traffic.hpp"
 #include "tests/sim/world/world.hpp"
 
 #include <algorithm>
@@ -31,9 +32,7 @@ void World::answer_probe(const FenceWork& work, agreement::Power power) {
     for (std::size_t to = 0; to < hosts_.size(); ++to) {
         if (!hosts_[to].awake(now_) || !in_touch(work.by, to)) continue;
         const auto& paths = bus_.paths(work.by, to);
-        const auto passes = [&](PathId path) {
-            return network_.passes(work.by, to, path, Network::Traffic::bus);
-        };
+        const auto passes = [&](PathId path) { return routes_bus(network_, work.by, to, path); };
         if (to != work.by && std::none_of(paths.begin(), paths.end(), passes)) continue;
         if (fencing::Probes* probes = hosts_[to].probes(); probes != nullptr && probe.ready)
             probes->take_peer_success(probe.by, device, probe.target,

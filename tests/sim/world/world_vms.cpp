@@ -1,6 +1,7 @@
 // Guarded VMs in the world: the turns of the guards, their reports, and people who use virsh.
 #include "tests/sim/world/founding.hpp"
 #include "tests/sim/world/guard_line.hpp"
+#include "tests/sim/world/other_traffic.hpp"
 #include "tests/sim/world/vms.hpp"
 #include "tests/sim/world/world.hpp"
 
@@ -62,7 +63,7 @@ Hypervisor* World::connect(std::size_t from, const std::string& address) {
         for (const PathId path : setup_.cluster.members[to].paths) {
             if (address != address_of(to, path)) continue;
             Guard* guard = hosts_[to].guard();
-            const bool passes = network_.carries_migration(from, to, path);
+            const bool passes = network_.routes_migration(from, to, path);
             if (guard == nullptr || !hosts_[to].is_up(now_) || !passes) return nullptr;
             guard->look_soon(now_);
             arm_guard(to);
@@ -100,9 +101,7 @@ void World::spread_report(std::size_t from) {
         if (host.guard_line() == nullptr || !host.awake(now_)) continue;
         if (to != from && !in_touch(from, to)) continue;
         const auto& paths = bus_.paths(from, to);
-        const auto passes = [&](PathId path) {
-            return network_.passes(from, to, path, Network::Traffic::bus);
-        };
+        const auto passes = [&](PathId path) { return routes_bus(network_, from, to, path); };
         if (to != from && std::none_of(paths.begin(), paths.end(), passes)) continue;
         const Instant there = host.clock().since_boot(now_);
         if (presence) host.guard_line()->hear(hosts_[from].self(), presence->disk_report, there);

@@ -63,17 +63,23 @@ TEST_CASE("drawn clusters are sound, and every verb of the world comes up") {
 
 TEST_CASE("half of the worlds are three or four nodes of Proxmox VE with Ceph and a bond") {
     int count = 0;
+    int on_infiniband = 0;
     for (std::uint64_t seed = 1; seed <= 200; ++seed) {
         const Scenario scenario = draw(seed, drawing);
         if (!scenario.ceph || seed % chassis_every == 0) continue;
         ++count;
         CHECK(scenario.bond.has_value());
+        const bool is_on_infiniband = scenario.cluster.paths[scenario.ceph->value].name == "ib";
+        on_infiniband += is_on_infiniband ? 1 : 0;
+        CHECK(scenario.cluster.recovery.has_value() == is_on_infiniband);
         CHECK(scenario.cluster.members.size() <= 4);
         CHECK(scenario.cluster.timing == Timing::founding());
         CHECK(has(scenario, Verb::proxmox, 2));
     }
     CHECK(count > 80);
     CHECK(count < 120);
+    CHECK(3 * on_infiniband > count);
+    CHECK(3 * on_infiniband < 2 * count);
 }
 
 TEST_CASE("a seed is drawn the same each time, and another one differs") {
