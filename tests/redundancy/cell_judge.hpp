@@ -1,19 +1,22 @@
-// Judges one run of a cell: no guest is restarted, storage and uplink return in time, and `health`
-// names the part. The timeline itself asks for the migrations, and forbids a condemnation.
+// Judges one run of a cell: no guest is restarted, storage and uplink return in time, Ceph and
+// corosync keep their members, and `health` names the part. The timeline itself asks for the
+// migrations, and forbids a condemnation.
 #pragma once
 
 #include "tests/redundancy/cells.hpp"
 #include "tests/redundancy/health_watcher.hpp"
 #include "tests/sim/world/watcher.hpp"
 
+#include <cstddef>
 #include <cstdint>
+#include <map>
 #include <set>
 #include <string>
 
 namespace inquest::sim {
 
 /// What the guests' traffic and their storage suffer, the mildest first.
-enum class CellCost : std::uint8_t { nothing, short_gap, storage_gap, loss, failed };
+enum class CellCost : std::uint8_t { nothing, short_gap, storage_gap, loss, offline, failed };
 
 class CellJudge : public Watcher {
  public:
@@ -28,12 +31,14 @@ class CellJudge : public Watcher {
 
  private:
     void judge_guests(const World& world, std::size_t host);
+    void judge_platform(const World& world, std::size_t host);
     void judge_health(const World& world, std::size_t host);
 
     const TablePart& part_;
     const TableWay& way_;
     const HealthWatcher& health_;
     CellCost cost_ = CellCost::nothing;
+    std::map<std::size_t, Moment> last_served_;  ///< by Ceph, for each host
     std::set<std::string> objections_;
 };
 

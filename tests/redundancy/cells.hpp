@@ -23,6 +23,15 @@ struct TablePart {
     std::string node;           ///< empty: it belongs to no node
     std::string named_as;       ///< the finding has these words
     std::string preparation{};  ///< an event before the fault
+    /// The path of Ceph, in a cluster with detours. Empty: the storage hangs on the bond, without.
+    std::string ceph{};
+    /// A second part that fails with it. Then the guests have no uplink left.
+    std::string second_verb{};
+};
+
+struct TableLayout {
+    std::string name;  ///< empty for the first
+    std::vector<TablePart> parts;
 };
 
 struct TableWay {
@@ -38,10 +47,10 @@ struct TableOptions {
     bool is_libvirt = false;
     bool is_without_mending = false;
     bool prints_log = false;
-    std::string only{};  ///< runs only the cells whose "PART: WAY" has these words
+    std::string only{};  ///< runs only the cells whose "LAYOUT: PART: WAY" has these words
 };
 
-std::vector<TablePart> table_parts();
+std::vector<TableLayout> table_layouts();
 std::vector<TableWay> table_ways();
 
 /// Pre: the options have 3 or 4 nodes.

@@ -8,9 +8,10 @@ int main(int argc, char** argv) {
     inquest::options::Parser parser("Simulates each part of the network in each way to fail.");
     parser.add_option("--nodes", options.nodes, "3 or 4");
     parser.add_option("--seed", options.seed, "for all that is chance");
-    parser.add_option("--only", options.only, "run the cells whose \"PART: WAY\" has these words");
+    parser.add_option("--only", options.only, "run the cells whose \"LAYOUT: PART: WAY\" has this");
     parser.add_flag("--libvirt", options.is_libvirt, "migrate as libvirt, not as Proxmox VE");
-    parser.add_flag("--without-mending", options.is_without_mending, "switch mend_bonds off");
+    parser.add_flag("--without-mending", options.is_without_mending,
+                    "switch mend_bonds and detours off");
     parser.add_flag("--log", options.prints_log, "print the log of each run");
     if (const auto code = parser.parse(argc, argv)) return *code;
     if (options.nodes != 3 && options.nodes != 4) {

@@ -17,6 +17,7 @@ std::string cost_text(CellCost cost) {
         case CellCost::short_gap: return "under 3 s";
         case CellCost::storage_gap: return "storage waits";
         case CellCost::loss: return "slow";
+        case CellCost::offline: return "guests offline";
         case CellCost::failed: return "FAILED";
     }
     return "?";
@@ -34,29 +35,22 @@ CellCost run_cell(const TablePart& part, const TableWay& way, const TableOptions
         for (const Violation& violation : outcome.violations)
             objections.insert(violation.rule + ": " + violation.what);
         for (const std::string& objection : objections)
-            fmt::print(stderr, "{}: {} ({}): {}\n", part.name, way.name, word(defect), objection);
+            fmt::print(stderr, "{}{}: {} ({}): {}\n",
+                       part.ceph.empty() ? "" : "Ceph on " + part.ceph + ": ", part.name, way.name,
+                       word(defect), objection);
         worst = std::max(worst, objections.empty() ? judge.cost() : CellCost::failed);
     }
     return worst;
 }
 
-}  // namespace
-
-bool print_table(const TableOptions& options) {
-    std::string head = "| |";
-    std::string rule = "|---|";
-    std::string codes = "| finding |";
-    for (const TableWay& way : table_ways()) {
-        head += " " + way.name + " |";
-        rule += "---|";
-        codes += " `" + way.code + "` |";
-    }
+std::string rows_of(const TableLayout& layout, const TableOptions& options,
+                    std::set<CellCost>& costs) {
     std::string rows;
-    std::set<CellCost> costs;
-    for (const TablePart& part : table_parts()) {
+    for (const TablePart& part : layout.parts) {
         rows += "| " + part.name + " |";
         for (const TableWay& way : table_ways()) {
-            if ((part.name + ": " + way.name).find(options.only) != std::string::npos) {
+            const std::string name = layout.name + ": " + part.name + ": " + way.name;
+            if (name.find(options.only) != std::string::npos) {
                 const CellCost cost = run_cell(part, way, options);
                 costs.insert(cost);
                 rows += " " + cost_text(cost);
@@ -65,7 +59,28 @@ bool print_table(const TableOptions& options) {
         }
         rows += "\n";
     }
-    fmt::print("{}\n{}\n{}{}\n", head, rule, rows, codes);
+    return rows;
+}
+
+}  // namespace
+
+bool print_table(const TableOptions& options) {
+    std::string head;
+    std::string rule = "|---|";
+    std::string codes = "| finding |";
+    for (const TableWay& way : table_ways()) {
+        head += " " + way.name + " |";
+        rule += "---|";
+        codes += " `" + way.code + "` |";
+    }
+    std::set<CellCost> costs;
+    for (const TableLayout& layout : table_layouts()) {
+        const std::string rows = rows_of(layout, options, costs);
+        if (layout.name.empty())
+            fmt::print("| |{}\n{}\n{}{}\n", head, rule, rows, codes);
+        else
+            fmt::print("| {} |{}\n{}\n{}", layout.name, head, rule, rows);
+    }
     return !costs.empty() && !costs.contains(CellCost::failed);
 }
 

@@ -28,3 +28,14 @@ def test_a_cell_fails_without_mending(binaries: Path, way: str) -> None:
     done = subprocess.run(list(map(str, command)), capture_output=True, text=True, check=False)
     assert done.returncode == 1
     assert "vm2 was restarted" in done.stderr
+
+
+@pytest.mark.sim
+@pytest.mark.parametrize(("part", "objection"), [
+    ("all InfiniBand", "Ceph marked the OSDs"), ("all Ethernet", "corosync lost a member"),
+])
+def test_a_cell_fails_without_detours(binaries: Path, part: str, objection: str) -> None:
+    command = [binaries / "inquest-redundancy", "--without-mending", f"--only=path: {part}: deaf"]
+    done = subprocess.run(list(map(str, command)), capture_output=True, text=True, check=False)
+    assert done.returncode == 1
+    assert objection in done.stderr
