@@ -1,8 +1,11 @@
 #include "netmon/netlink.hpp"
 
+#include <netlink/attr.h>
 #include <netlink/errno.h>
 #include <netlink/route/rtnl.h>
 
+#include <arpa/inet.h>
+#include <array>
 #include <linux/rtnetlink.h>
 #include <string>
 #include <sys/socket.h>
@@ -53,6 +56,26 @@ Result<Socket> connect(Take& take) {
 int request(nl_sock* socket, int type) {
     const int sent = nl_rtgen_request(socket, type, AF_UNSPEC, NLM_F_DUMP);
     return sent < 0 ? sent : nl_recvmsgs_default(socket);
+}
+
+std::string text_of(int family, const nlattr& attribute) {
+    std::array<char, INET6_ADDRSTRLEN> text{};
+    const int bytes = family == AF_INET ? 4 : 16;
+    if (nla_len(&attribute) < bytes) return {};
+    ::inet_ntop(family, nla_data(&attribute), text.data(), text.size());
+    return text.data();
+}
+
+const rtmsg* route_in(nl_msg& message) {
+    const nlmsghdr* const header = nlmsg_hdr(&message);
+    if (header->nlmsg_type != RTM_NEWROUTE || nlmsg_valid_hdr(header, sizeof(rtmsg)) == 0)
+        return nullptr;
+    return static_cast<const rtmsg*>(nlmsg_data(header));
+}
+
+bool is_to_host(const rtmsg& route) {
+    return (route.rtm_family == AF_INET && route.rtm_dst_len == 32) ||
+           (route.rtm_family == AF_INET6 && route.rtm_dst_len == 128);
 }
 
 }  // namespace inquest::netmon

@@ -10,6 +10,7 @@
 #include <netlink/socket.h>
 
 #include <functional>
+#include <linux/rtnetlink.h>
 #include <memory>
 #include <string>
 
@@ -38,5 +39,12 @@ Result<Socket> connect(Take& take);
 
 /// Asks for all things of a type, and takes them. Returns libnl's code.
 int request(nl_sock* socket, int type);
+
+/// The address in the attribute; empty if that is too short.
+std::string text_of(int family, const nlattr& attribute);
+
+/// Null if the message is about something else.
+const rtmsg* route_in(nl_msg& message);
+bool is_to_host(const rtmsg& route);
 
 }  // namespace inquest::netmon

@@ -3,16 +3,20 @@
 #include "netmon/netlink.hpp"
 
 namespace inquest::netmon {
-const Link* link_to(const Table& table, const std::string& address) {
+
+bool is_in_network(const std::string& address, const std::string& network, int prefix_bits) {
     const NetAddress wanted = parsed(address);
-    if (!wanted) return nullptr;
+    const NetAddress prefix = parsed(network);
+    if (!wanted || !prefix) return false;
+    nl_addr_set_prefixlen(prefix.get(), prefix_bits);
+    return nl_addr_cmp_prefix(prefix.get(), wanted.get()) == 0;
+}
+
+const Link* link_to(const Table& table, const std::string& address) {
     const Address* best = nullptr;
     for (const Address& own : table.addresses()) {
-        const NetAddress network = parsed(own.text);
-        if (!network) continue;
-        nl_addr_set_prefixlen(network.get(), own.prefix_bits);
         const bool is_smaller = best == nullptr || own.prefix_bits > best->prefix_bits;
-        if (is_smaller && nl_addr_cmp_prefix(network.get(), wanted.get()) == 0) best = &own;
+        if (is_smaller && is_in_network(address, own.text, own.prefix_bits)) best = &own;
     }
     return best == nullptr ? nullptr : table.link(best->link);
 }

@@ -1,6 +1,7 @@
 #include "netmon/ways.hpp"
 
 #include "netmon/bonds.hpp"
+#include "netmon/host_routes.hpp"
 #include "netmon/local_side.hpp"
 #include "netmon/netlink.hpp"
 
@@ -9,23 +10,15 @@
 #include <netlink/errno.h>
 
 #include <algorithm>
-#include <arpa/inet.h>
 #include <array>
 #include <linux/neighbour.h>
 #include <linux/rtnetlink.h>
 #include <map>
+#include <sys/socket.h>
 #include <utility>
 
 namespace inquest::netmon {
 namespace {
-
-std::string text_of(int family, const nlattr& attribute) {
-    std::array<char, INET6_ADDRSTRLEN> text{};
-    const int bytes = family == AF_INET ? 4 : 16;
-    if (nla_len(&attribute) < bytes) return {};
-    ::inet_ntop(family, nla_data(&attribute), text.data(), text.size());
-    return text.data();
-}
 
 // ---- Routes -------------------------------------------------------------------------------------
 
@@ -41,21 +34,14 @@ void take_route(nl_msg& message, Way& way) {
     if (found[RTA_GATEWAY] != nullptr) way.router = text_of(route.rtm_family, *found[RTA_GATEWAY]);
 }
 
-/// Null if the message is about something else.
-const rtmsg* route_in(nl_msg& message) {
-    const nlmsghdr* const header = nlmsg_hdr(&message);
-    if (header->nlmsg_type != RTM_NEWROUTE || nlmsg_valid_hdr(header, sizeof(rtmsg)) == 0)
-        return nullptr;
-    return static_cast<const rtmsg*>(nlmsg_data(header));
-}
-
 void take_host_route(nl_msg& message, std::vector<Destination>& hosts) {
     const rtmsg* const route = route_in(message);
-    if (route == nullptr || route->rtm_type != RTN_UNICAST) return;
-    const bool is_to_host = (route->rtm_family == AF_INET && route->rtm_dst_len == 32) ||
-                            (route->rtm_family == AF_INET6 && route->rtm_dst_len == 128);
+    if (route == nullptr || route->rtm_type != RTN_UNICAST ||
+        route->rtm_protocol == own_route_protocol)
+        return;
     const nlattr* const to = nlmsg_find_attr(nlmsg_hdr(&message), sizeof(rtmsg), RTA_DST);
-    if (is_to_host && to != nullptr) hosts.emplace_back().to = text_of(route->rtm_family, *to);
+    if (is_to_host(*route) && to != nullptr)
+        hosts.emplace_back().to = text_of(route->rtm_family, *to);
 }
 
 struct MessageCloser {
@@ -64,8 +50,11 @@ struct MessageCloser {
 
 /// As the kernel would choose it for a datagram with this sender that is bound to no interface.
 /// With RTM_F_FIB_MATCH the answer is the matching entry of the table, and not its next hop.
-int ask_route(nl_sock* socket, const Destination& destination, unsigned flags = 0) {
-    const NetAddress from = destination.from.empty() ? NetAddress() : parsed(destination.from);
+/// With `bound` it is for a socket on that link, and names no sender, or IPv6 would ignore the
+/// link.
+int ask_route(nl_sock* socket, const Destination& destination, const Link* bound, unsigned flags) {
+    const NetAddress from =
+        destination.from.empty() || bound != nullptr ? NetAddress() : parsed(destination.from);
     const NetAddress to = parsed(destination.to);
     if (!to) return -NLE_INVAL;
     const std::unique_ptr<nl_msg, MessageCloser> message(
@@ -81,6 +70,7 @@ int ask_route(nl_sock* socket, const Destination& destination, unsigned flags = 
     if (const int code = nla_put_addr(message.get(), RTA_DST, to.get()); code < 0) return code;
     if (const int code = from ? nla_put_addr(message.get(), RTA_SRC, from.get()) : 0; code < 0)
         return code;
+    if (bound != nullptr) nla_put_s32(message.get(), RTA_OIF, bound->index.value);
     const int sent = nl_send_auto(socket, message.get());
     return sent < 0 ? sent : nl_recvmsgs_default(socket);
 }
@@ -171,13 +161,15 @@ std::vector<Finding> unused_broken_links(const Table& table, const Destination& 
 
 }  // namespace
 
-Result<std::vector<Way>> find_ways(std::span<const Destination> destinations) {
+Result<std::vector<Way>> find_ways(const Table& table, std::span<const Destination> destinations) {
     std::vector<Way> ways;
     Way current;
     const Take next_hop = [&current](nl_msg& message) { take_route(message, current); };
-    const Take entry = [&current](nl_msg& message) {
+    bool is_detour = false;
+    const Take entry = [&current, &is_detour](nl_msg& message) {
         const rtmsg* const route = route_in(message);
         current.is_default = route != nullptr && route->rtm_dst_len == 0;
+        is_detour = route != nullptr && route->rtm_protocol == own_route_protocol;
     };
     Take taken;
     const Result<Socket> routes = connect(taken);
@@ -186,10 +178,13 @@ Result<std::vector<Way>> find_ways(std::span<const Destination> destinations) {
     for (const Destination& destination : destinations) {
         current = {.destination = destination, .by = no_link, .router = {}};
         // An error is the kernel's word that there is no way.
-        taken = next_hop;
-        static_cast<void>(ask_route(routes->get(), destination));
+        is_detour = false;
         taken = entry;
-        static_cast<void>(ask_route(routes->get(), destination, RTM_F_FIB_MATCH));
+        static_cast<void>(ask_route(routes->get(), destination, nullptr, RTM_F_FIB_MATCH));
+        const Link* const bound =
+            is_detour ? link_of(table, {destination.path, "", destination.from}) : nullptr;
+        taken = next_hop;
+        static_cast<void>(ask_route(routes->get(), destination, bound, 0));
         ways.push_back(current);
     }
 
@@ -213,7 +208,7 @@ Result<std::vector<Way>> find_host_routes() {
     if (!routes) return tl::unexpected(routes.error());
     if (const int code = request(routes->get(), RTM_GETROUTE); code < 0)
         return netlink_failed(code);
-    return find_ways(hosts);
+    return find_ways({}, hosts);
 }
 
 std::string route_fault(const Table& table, const Way& way) {

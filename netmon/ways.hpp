@@ -52,12 +52,13 @@ struct Way {
     bool is_default = false;  ///< only the default route matches
 };
 
-/// The ways as the kernel would choose them now. Waits for it, as survey() does.
-/// Errors: libnl's, in libnl's words.
-[[nodiscard]] Result<std::vector<Way>> find_ways(std::span<const Destination> destinations);
+/// The ways as the kernel would choose them now without detours (host_routes.hpp). Waits for it,
+/// as survey() does. Errors: libnl's, in libnl's words.
+[[nodiscard]] Result<std::vector<Way>> find_ways(const Table& table,
+                                                 std::span<const Destination> destinations);
 
-/// The ways to all single hosts that have a route of their own. Only `to` is set in their
-/// destinations. Waits and fails like find_ways().
+/// The ways to all single hosts that have a route of their own, but for detours. Only `to` is set
+/// in their destinations. Waits and fails like find_ways().
 [[nodiscard]] Result<std::vector<Way>> find_host_routes();
 
 /// Why this node cannot send on the way: "no route", or "eth1: no carrier". Empty if it can.

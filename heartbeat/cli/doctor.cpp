@@ -10,6 +10,7 @@
 #include "heartbeat/cli/commands/bmc_loss.hpp"
 #include "heartbeat/cli/commands/bmc_port.hpp"
 #include "heartbeat/cli/commands/ceph_host.hpp"
+#include "heartbeat/cli/commands/detour_firewall.hpp"
 #include "heartbeat/cli/commands/host_checks.hpp"
 #include "heartbeat/cli/commands/local_checks.hpp"
 #include "heartbeat/cli/commands/migration_host.hpp"
@@ -75,6 +76,15 @@ void add_subnet_managers(const api::Paths& paths, api::Checks& checks) {
     add_rows(checks, subnet_manager_checks(paths, saquery));
 }
 
+void add_detour_firewall(const Command& command, const api::Paths& paths, api::Checks& checks) {
+    const auto host = config::read_folder(command.etc);
+    if (!host || !host->cluster.recovery || host->cluster.recovery->detour_over.empty()) return;
+    const service::ProgramOutput answer =
+        service::output_of({"nft", "-jt", "list", "ruleset"}, std::chrono::seconds(10));
+    add_rows(checks, detour_firewall_checks(Json::parse(answer.text, nullptr, false), paths,
+                                            host->cluster.recovery->detour_over));
+}
+
 /// inquestd has read node.toml at its start, and does not know of a later `trusted_because`.
 void advise_reboot_for_trust(const Command& command, const api::Status& status,
                              api::Checks& checks) {
@@ -129,6 +139,7 @@ void add_checks_with_daemon(const Command& command, const health::Answers& answe
     add_notify_checks(command, checks);
     add_switches(answers.paths, checks);
     add_subnet_managers(answers.paths, checks);
+    add_detour_firewall(command, answers.paths, checks);
     add_ceph_checks(command, checks);
     add_migration_checks(command, checks);
     importing::add_unfinished_check(command, checks);

@@ -49,7 +49,7 @@ Daemon::Daemon(Parts parts)
     };
     guard_ = std::make_unique<GuardLink>(
         GuardLink::Parts{io_, parts.run / "guard.sock", journal_, config_.cluster.timing.lease,
-                         core_, *membership_, *lease_, *links_, traffic_, speed_of});
+                         core_, *membership_, *lease_, *links_, traffic_, *detours_, speed_of});
     reload_ = std::make_unique<Reload>(io_, parts.etc,
                                        [this](Reload::Files files) { reloaded(std::move(files)); });
     report_fatal_signals_to(supervisor_.fd());
@@ -72,6 +72,10 @@ void Daemon::open_network() {
     links_ =
         std::make_unique<Links>(io_, journal_, interest_of(config_, traffic_.wanted()),
                                 Links::Callbacks{.ready = on_ready, .leg_changed = on_leg_change});
+    bonds_ = std::make_unique<BondMender>(
+        BondMender::Parts{config_.cluster, core_.node(), *links_, traffic_, journal_});
+    detours_ = std::make_unique<Detours>(
+        Detours::Parts{config_, core_.node(), *links_, *bonds_, journal_});
     traffic_.open(read_clocks().now);
 }
 
@@ -157,8 +161,6 @@ void Daemon::open_event_log(const Parts& parts) {
 
 /// These parts open nothing.
 void Daemon::connect_parts(const Parts& parts) {
-    bonds_ = std::make_unique<BondMender>(
-        BondMender::Parts{config_.cluster, core_.node(), *links_, traffic_, journal_});
     events_ = std::make_unique<EventReporter>(EventReporter::Parts{
         config_, core_, journal_, *control_, *membership_, *event_log_, traffic_, *links_});
     findings_ = std::make_unique<FindingExchange>(*control_, *membership_, parts.run,
@@ -171,9 +173,9 @@ void Daemon::connect_parts(const Parts& parts) {
     requests_ = std::make_unique<ControlRequests>(core_.identity().self, core_.node(), *membership_,
                                                   guard_->client(), journal_, *findings_,
                                                   [this] { return reply_context(); });
-    loop_ = std::make_unique<EventLoop>(
-        EventLoop::Parts{io_, config_, journal_, core_, traffic_, *links_, *control_, *membership_,
-                         *lease_, *guard_, keeper_, *events_, *health_, *systemd_, *bonds_});
+    loop_ = std::make_unique<EventLoop>(EventLoop::Parts{
+        io_, config_, journal_, core_, traffic_, *links_, *control_, *membership_, *lease_, *guard_,
+        keeper_, *events_, *health_, *systemd_, *bonds_, *detours_});
 }
 
 int Daemon::run() {
@@ -220,6 +222,7 @@ ReplyContext Daemon::reply_context() const {
             .watchdog = watchdog_,
             .links = *links_,
             .bonds = *bonds_,
+            .detours = *detours_,
             .history = events_->history(),
             .path_health = events_->path_health(),
             .final_log = events_->final_log(),

@@ -24,6 +24,7 @@
 #include "heartbeat/daemon/membership/membership.hpp"
 #include "heartbeat/daemon/membership/startup.hpp"
 #include "heartbeat/daemon/network/bond_mender.hpp"
+#include "heartbeat/daemon/network/detours.hpp"
 #include "heartbeat/daemon/network/links.hpp"
 #include "heartbeat/daemon/network/traffic.hpp"
 #include "heartbeat/daemon/node/core_driver.hpp"
@@ -96,6 +97,7 @@ class Daemon {
     bool failed_ = false;
     std::unique_ptr<Links> links_;
     std::unique_ptr<BondMender> bonds_;
+    std::unique_ptr<Detours> detours_;
     KeeperClient keeper_;
     std::unique_ptr<Control> control_;
     std::unique_ptr<Reload> reload_;

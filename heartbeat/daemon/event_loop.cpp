@@ -1,6 +1,7 @@
 #include "heartbeat/daemon/event_loop.hpp"
 
 #include "heartbeat/core/cluster/service_options.hpp"
+#include "heartbeat/core/node/detour_transition.hpp"
 #include "heartbeat/daemon/network/leg_transition.hpp"
 
 #include <boost/asio/post.hpp>
@@ -32,7 +33,8 @@ EventLoop::EventLoop(const Parts& parts)
       events_(parts.events),
       health_(parts.health),
       systemd_(parts.systemd),
-      bonds_(parts.bonds) {}
+      bonds_(parts.bonds),
+      detours_(parts.detours) {}
 
 void EventLoop::wake() {
     if (is_silent_) return;
@@ -61,6 +63,7 @@ void EventLoop::wake() {
     if (membership_.runner() != nullptr) size_prober_.tick(clocks, core_.node());
     membership_.submit_token_use();
     mend_bonds(clocks);
+    route_detours(clocks);
     health_.check(clocks);
     events_.tick(clocks);
     systemd_.update(lease_.armed(), clocks.now);
@@ -116,6 +119,21 @@ void EventLoop::mend_bonds(const Clocks& clocks) {
         events_.report(transition_of(change, config_.cluster, core_.name(), clocks.now), clocks);
 }
 
+void EventLoop::route_detours(const Clocks& clocks) {
+    const AgreementRunner* const runner = membership_.runner();
+    const bool is_armed = runner != nullptr && runner->agreement().state().armed == Armed::yes;
+    const auto on_bus = [runner](PathId path, MemberId peer) {
+        if (runner == nullptr) return Passage::unknown;
+        for (const bus::LinkState& link : runner->links()) {
+            if (link.peer == peer && link.path == path)
+                return link.carrying == bus::Carrying::up ? Passage::works : Passage::fails;
+        }
+        return Passage::unknown;
+    };
+    for (const DetourChange& change : detours_.tick(is_armed, on_bus, clocks.now))
+        events_.report(transition_of(change, core_.node().roster(), clocks.now), clocks);
+}
+
 /// Advances the pulse, the counter that peers read over RDMA to see that this loop runs. It also
 /// shows how long the loop has waited for the disk and the guard.
 void EventLoop::publish_rdma_liveness(Instant now) {
@@ -158,6 +176,7 @@ void EventLoop::stop_heartbeats() {
     is_silent_ = true;
     systemd_.show_removed();
     keeper_.withdraw();
+    detours_.withdraw();
     lease_.close_watchdog_if_safe(is_silent_, guard_.client().has_guard());
     if (is_shutting_down_) return io_.stop();
     // No wake follows that would serve the clients which wait for one.

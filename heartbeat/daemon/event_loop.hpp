@@ -14,6 +14,7 @@
 #include "heartbeat/daemon/host/journal.hpp"
 #include "heartbeat/daemon/membership/membership.hpp"
 #include "heartbeat/daemon/network/bond_mender.hpp"
+#include "heartbeat/daemon/network/detours.hpp"
 #include "heartbeat/daemon/network/links.hpp"
 #include "heartbeat/daemon/network/size_prober.hpp"
 #include "heartbeat/daemon/network/traffic.hpp"
@@ -49,6 +50,7 @@ class EventLoop {
         HealthMonitor& health;
         SystemdStatus& systemd;
         BondMender& bonds;
+        Detours& detours;
     };
 
     explicit EventLoop(const Parts& parts);
@@ -73,6 +75,7 @@ class EventLoop {
     void receive_heartbeats(const Clocks& clocks);
     void carry_out(const Clocks& clocks);
     void mend_bonds(const Clocks& clocks);
+    void route_detours(const Clocks& clocks);
     void publish_rdma_liveness(Instant now);
 
     boost::asio::io_context& io_;
@@ -91,6 +94,7 @@ class EventLoop {
     HealthMonitor& health_;
     SystemdStatus& systemd_;
     BondMender& bonds_;
+    Detours& detours_;
     bool is_silent_ = false;
     bool is_shutting_down_ = false;
     Instant stops_at_ = never;

@@ -67,12 +67,14 @@ wire::MigrationPaths migration_paths(const ClusterState& state, const NodeReport
     for (const PathAddress& end : member->addresses) {
         const AgreedPath& path = state.paths[end.path.value];
         if (!is_ip(path.kind)) continue;
-        const PathRank rank =
-            rank_by_settings(policy, path, std::exchange(by_position, PathRank::other));
+        PathRank rank = rank_by_settings(policy, path, std::exchange(by_position, PathRank::other));
         if (path.admin != Switched::on) continue;
         const PathFacts facts = facts_of(end.path, member->id);
+        if (facts.detour &&
+            rank_by_settings(policy, state.paths[facts.detour->value], rank) == PathRank::excluded)
+            rank = PathRank::excluded;
         const auto loss = loss_if_heard(report, peer, end.path.value);
-        const bool works = loss && !facts.loses_large_frames;
+        const bool works = loss && !facts.loses_large_frames && !facts.detour;
         paths.push_back({path.name, end.address, works ? PathGrade::sound : PathGrade::broken, rank,
                          facts.megabits_per_second});
         losses.push_back(std::max(loss.value_or(1), facts.outbound_loss));

@@ -10,6 +10,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <string>
 
 namespace inquest::guests {
@@ -18,7 +19,8 @@ namespace inquest::guests {
 struct PathFacts {
     std::uint64_t megabits_per_second = 0;  ///< 0: unknown
     bool loses_large_frames = false;
-    double outbound_loss = 0;  ///< the share of this node's heartbeats that the peer misses
+    double outbound_loss = 0;        ///< the share of this node's heartbeats that the peer misses
+    std::optional<PathId> detour{};  ///< the path that carries this one's traffic
 };
 using FactsOfPath = std::function<PathFacts(PathId path, MemberId peer)>;
 

@@ -26,7 +26,8 @@ MAY_INCLUDE = {
     "cli_arguments": ["config", "notify", "vm_options"],
     "cli_client": ["api_client", "cli_arguments", "cli_text", "health_host", "service"],
     "cli_commands": [
-        "cli_remote", "cli_vm_file", "evidence", "machine", "proxmox_config", "rdma", "watchdog",
+        "cli_remote", "cli_vm_file", "evidence", "machine", "netmon", "proxmox_config", "rdma",
+        "watchdog",
     ],
     "cli_drill": ["cli_commands"],
     "cli_import": ["cli_commands", "cli_import_pacemaker"],

@@ -2,7 +2,8 @@
 //
 // Steps, after each of which the command may be killed and given again:
 //   1. the manifest is shown, and the node's name asked for
-//   2. libvirt's managed TLS is turned off; inquestd is stopped, and stays off at the next boot
+//   2. libvirt's managed TLS is turned off; inquestd is stopped, and stays off at the next boot;
+//      the routes of detours go
 //   3. the files go, one by one in the order of the manifest; it begins with cluster.toml, without
 //      which inquestd does not start, and ends with node.toml, which has the name
 //   4. the folders are looked at again
@@ -18,6 +19,7 @@
 #include "heartbeat/config/migration_reader.hpp"
 #include "heartbeat/config/proxmox_page.hpp"
 #include "heartbeat/wire/local/guard_line.hpp"
+#include "netmon/host_routes.hpp"
 
 #include <optional>
 #include <string>
@@ -100,6 +102,12 @@ void unlink_page_of_last_node(const fs::path& etc) {
         say("note: the datacenter's Notes cannot be written; delete Inquest's link there\n");
 }
 
+void remove_detours() {
+    if (const auto left = netmon::set_own_routes({}); left && !left->present.empty())
+        say("note: the routes of detours remain; run `ip route flush proto " +
+            std::to_string(netmon::own_route_protocol) + "`, also with `-6`\n");
+}
+
 wire::Exit remove_files(const Folders& where, const std::vector<fs::path>& files) {
     for (const fs::path& file : files) {
         std::error_code error;
@@ -146,6 +154,7 @@ wire::Exit run_reset_node(const Command& command) {
                        "correct that, and run the same command again");
     Waiting waiting(command.life.timeout);
     if (const auto stopped = stop_daemon(where, waiting); !stopped) return refused(stopped.error());
+    remove_detours();
     unlink_page_of_last_node(command.etc);
     // What the daemon wrote while it ended is part of it.
     return remove_files(where, manifest(where));

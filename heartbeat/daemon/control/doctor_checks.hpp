@@ -12,6 +12,9 @@ void check_paths(const ReplyContext& context, api::Checks& checks);
 /// Adds the lines on the links, bonds and routes below the paths.
 void check_links(const ReplyContext& context, api::Checks& checks);
 
+/// Adds a line for each path whose detours cannot work.
+void check_detours(const ReplyContext& context, api::Checks& checks);
+
 /// Adds a line if this node is to listen for kernel panics.
 void check_panic_reception(const ReplyContext& context, api::Checks& checks);
 

@@ -21,7 +21,7 @@ namespace {
 constexpr std::size_t unmeasured_mtu_bytes = 469;
 
 /// One row for each path that the bus goes over. It warns where the longest ordinary messages need
-/// more than one datagram.
+/// more than one datagram. A link that takes a detour says nothing of its path.
 void check_bus(const ReplyContext& k, api::Checks& checks) {
     if (k.membership.runner() == nullptr) return;
     const auto links = k.membership.runner()->links();
@@ -29,7 +29,7 @@ void check_bus(const ReplyContext& k, api::Checks& checks) {
         std::vector<std::string> up, down, narrow;
         for (const bus::LinkState& link : links) {
             const auto position = k.node.roster().index_of(link.peer);
-            if (link.path.value != i || !position) continue;
+            if (link.path.value != i || !position || k.detours.over(link.peer, link.path)) continue;
             const std::string& peer = k.config.cluster.members[*position].name;
             const bool is_up = link.carrying == bus::Carrying::up;
             (is_up ? up : down).push_back(peer);
@@ -246,6 +246,7 @@ std::string doctor_reply(const ReplyContext& k) {
     checks.push_back(check_supervisor(k));
     check_paths(k, checks);
     check_links(k, checks);
+    check_detours(k, checks);
     check_bus(k, checks);
     check_scheduling(report, checks);
     check_fences(k, checks);

@@ -76,6 +76,7 @@ api::Paths paths_of(const ReplyContext& k) {
                     k.node.roster().id(k.node.roster().index_of(peer.name).value_or(0));
                 const config::Endpoint* there = k.config.endpoint(id, path_id);
                 const BeatCounts beats = k.traffic.loss().counts(path_id, id);
+                const std::optional<PathId> over = k.detours.over(id, path_id);
                 peers.push_back({.name = peer.name,
                                  .state = path.status.state,
                                  .reason = reason_of_path(path),
@@ -88,8 +89,10 @@ api::Paths paths_of(const ReplyContext& k) {
                                  .beats_received = beats.received,
                                  .beats_lost = config.kind == PathKind::disk ? 0 : beats.lost,
                                  .quality = quality(path),
-                                 .bus = bus_of_peer(links, id, path_id),
-                                 .way = way_to(k, path_id, peer.name)});
+                                 .bus = over ? std::nullopt : bus_of_peer(links, id, path_id),
+                                 .way = way_to(k, path_id, peer.name),
+                                 .detour = over ? k.config.cluster.paths[over->value].name : "",
+                                 .is_detour_in_vain = k.detours.is_in_vain(id, path_id)});
             }
         }
         const config::Endpoint* own = k.config.endpoint(k.config.self, path_id);

@@ -13,6 +13,7 @@
 #include "heartbeat/daemon/host/reply.hpp"
 #include "heartbeat/daemon/membership/membership.hpp"
 #include "heartbeat/daemon/network/bond_mender.hpp"
+#include "heartbeat/daemon/network/detours.hpp"
 #include "heartbeat/daemon/network/links.hpp"
 #include "heartbeat/daemon/network/path_health.hpp"
 #include "heartbeat/daemon/network/path_history.hpp"
@@ -47,6 +48,7 @@ struct ReplyContext {
     const WatchdogControl& watchdog;
     const Links& links;
     const BondMender& bonds;
+    const Detours& detours;
     const PathHistory& history;
     const PathHealth& path_health;
     const std::map<std::string, FinalLog>& final_log;  ///< by name of the peer

@@ -1,6 +1,5 @@
 #include "heartbeat/daemon/network/bond_mender.hpp"
 
-#include "heartbeat/base/threads/apart.hpp"
 #include "netmon/active_leg.hpp"
 #include "netmon/announcer.hpp"
 #include "netmon/bonds.hpp"
@@ -8,10 +7,6 @@
 #include <fmt/format.h>
 
 #include <chrono>
-#include <functional>
-#include <memory>
-#include <pthread.h>
-#include <sched.h>
 #include <set>
 #include <utility>
 
@@ -22,19 +17,6 @@ constexpr Duration bond_look_interval = std::chrono::milliseconds(90);
 /// A frame may be lost, and a port whose carrier has just returned may not forward yet.
 constexpr int announcement_rounds = 4;
 constexpr Duration announcement_interval = std::chrono::seconds(1);
-
-std::future<Result<void>> start_bond_call(std::function<Result<void>()> call) {
-    const auto promise = std::make_shared<std::promise<Result<void>>>();
-    std::future<Result<void>> future = promise->get_future();
-    const auto started = threads::start_apart("bond", [promise, work = std::move(call)] {
-        // The dump of a large bridge could exceed RLIMIT_RTTIME, which would end the daemon.
-        const sched_param ordinary{};
-        ::pthread_setschedparam(::pthread_self(), SCHED_OTHER, &ordinary);
-        promise->set_value(work());
-    });
-    if (!started) promise->set_value(started);
-    return future;
-}
 
 /// The kernel's ARP monitor chooses the legs of such a bond, and two judges would fight.
 bool has_arp_monitor(const netmon::Link& bond) {
@@ -93,9 +75,10 @@ std::optional<netmon::LegChange> BondMender::mend(const netmon::Link& bond, Watc
     reading.is_changing = is_pending(watched.changing, bond, "its leg was not changed");
     const std::optional<LegOrder> order = watched.rule.step(reading, parts_.cluster.timing, now);
     if (!order) return std::nullopt;
-    watched.changing = start_bond_call([of = bond.index, to = table.link(order->leg)->index] {
-        return netmon::set_active_leg(of, to);
-    });
+    watched.changing =
+        start_kernel_call<void>("bond", [of = bond.index, to = table.link(order->leg)->index] {
+            return netmon::set_active_leg(of, to);
+        });
     return netmon::LegChange{netmon::LegChange::To::chosen, bond.name, order->leg, order->reason,
                              reading.paths};
 }
@@ -114,17 +97,33 @@ void BondMender::announce(const netmon::Link& bond, Watched& watched, Instant no
         return;
     --watched.announcements_left;
     watched.announce_at = now + announcement_interval;
-    watched.announcing = start_bond_call([of = bond.index] { return netmon::announce_guests(of); });
+    watched.announcing =
+        start_kernel_call<void>("bond", [of = bond.index] { return netmon::announce_guests(of); });
 }
 
 /// Logs the failure of a call that has ended.
 bool BondMender::is_pending(Call& call, const netmon::Link& bond, std::string_view failure) {
     if (!call.valid()) return false;
-    if (call.wait_for(Duration::zero()) != std::future_status::ready) return true;
+    if (!has_ended(call)) return true;
     if (const Result<void> done = call.get(); !done)
         parts_.journal.log(Level::warning,
                            fmt::format("{}: {}: {}", bond.name, failure, done.error().message()));
     return false;
+}
+
+std::vector<PathId> BondMender::mended_legs(const netmon::Link& link) const {
+    const netmon::Link* const bond = netmon::bond_under(parts_.links.table(), link);
+    std::vector<PathId> paths;
+    if (mode_ != Mode::mend || bond == nullptr || !bonds_.contains(bond->index) ||
+        has_arp_monitor(*bond))
+        return paths;
+    for (const netmon::Link* leg : netmon::below(parts_.links.table(), *bond)) {
+        for (std::size_t i = 0; i < parts_.cluster.paths.size(); ++i) {
+            const PathId path(static_cast<std::uint8_t>(i));
+            if (parts_.links.link_of(path) == leg) paths.push_back(path);
+        }
+    }
+    return paths;
 }
 
 std::optional<BondMender::Trouble> BondMender::trouble_of(const netmon::Link& bond) const {

@@ -1,18 +1,16 @@
 // Runs the rule of core/detector/bond_rule.hpp for each active-backup bond below a path, and
 // announces the guests after every change of legs, whoever made it.
-//
-// Each call to the kernel has a thread that nobody joins, because a hung driver may hold it up.
 #pragma once
 
 #include "heartbeat/base/result.hpp"
 #include "heartbeat/core/detector/bond_rule.hpp"
 #include "heartbeat/core/node/node.hpp"
 #include "heartbeat/daemon/host/journal.hpp"
+#include "heartbeat/daemon/network/kernel_call.hpp"
 #include "heartbeat/daemon/network/links.hpp"
 #include "heartbeat/daemon/network/traffic.hpp"
 
 #include <cstdint>
-#include <future>
 #include <map>
 #include <optional>
 #include <string>
@@ -44,9 +42,11 @@ class BondMender {
     /// Call it after each wake of the core. Returns the changes that it has ordered.
     std::vector<netmon::LegChange> tick(Mode mode, Instant now);
     std::optional<Trouble> trouble_of(const netmon::Link& bond) const;
+    /// The paths on the legs of the bond below `link`; none unless that bond gets mended.
+    std::vector<PathId> mended_legs(const netmon::Link& link) const;
 
  private:
-    using Call = std::future<Result<void>>;
+    using Call = KernelCall<void>;
     struct Watched {
         BondRule rule;
         std::optional<netmon::LinkIndex> active;  ///< nothing before the first look

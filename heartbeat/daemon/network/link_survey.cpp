@@ -10,7 +10,7 @@ namespace {
 Result<Surroundings> look_around(const std::vector<netmon::Destination>& destinations) {
     auto links = netmon::survey();
     if (!links) return tl::unexpected(links.error());
-    auto ways = netmon::find_ways(destinations);
+    auto ways = netmon::find_ways(*links, destinations);
     if (!ways) return tl::unexpected(ways.error());
     auto ports = netmon::ethernet_readings(*links);
     return Surroundings{std::move(*links), std::move(*ways), netmon::hca_ports(), std::move(ports)};

@@ -16,6 +16,7 @@ GuardLink::GuardLink(const Parts& parts)
       lease_(parts.lease),
       core_(parts.core),
       traffic_(parts.traffic),
+      detours_(parts.detours),
       speed_of_(parts.speed_of),
       uplink_monitor_({parts.core.identity(), parts.core.node(), parts.links, parts.traffic,
                        parts.membership, parts.journal}),
@@ -73,7 +74,8 @@ void GuardLink::add_migration_paths(wire::DesiredState& desired) const {
     const auto facts_of = [&](PathId path, MemberId peer) {
         return guests::PathFacts{speed_of_(state.paths[path.value].name),
                                  traffic_.full_size().state(path, peer) == FullSize::lost,
-                                 traffic_.full_size().outbound_loss(path, peer)};
+                                 traffic_.full_size().outbound_loss(path, peer),
+                                 detours_.over(peer, path)};
     };
     guests::add_migration_paths(state, core_.node().report(read_clocks().now), facts_of, desired);
 }

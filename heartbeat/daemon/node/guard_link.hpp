@@ -9,6 +9,7 @@
 #include "heartbeat/daemon/clients/guard_client.hpp"
 #include "heartbeat/daemon/host/journal.hpp"
 #include "heartbeat/daemon/membership/membership.hpp"
+#include "heartbeat/daemon/network/detours.hpp"
 #include "heartbeat/daemon/node/core_driver.hpp"
 #include "heartbeat/daemon/node/lease_enforcer.hpp"
 #include "heartbeat/daemon/node/uplink_monitor.hpp"
@@ -37,6 +38,7 @@ class GuardLink {
         LeaseEnforcer& lease;
         const Links& links;
         const Traffic& traffic;
+        const Detours& detours;
         /// Returns the speed of a path in Mb/s; 0: unknown.
         std::function<std::uint64_t(const std::string& path)> speed_of;
     };
@@ -63,6 +65,7 @@ class GuardLink {
     LeaseEnforcer& lease_;
     const CoreDriver& core_;
     const Traffic& traffic_;
+    const Detours& detours_;
     std::function<std::uint64_t(const std::string& path)> speed_of_;
     bool is_shutting_down_ = false;
     UplinkMonitor uplink_monitor_;

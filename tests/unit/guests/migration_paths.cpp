@@ -76,6 +76,14 @@ TEST_CASE("migration paths: the choice, then the first, then the fastest, while 
          },
          "a"},
         {"the first is silent", [](Source& s) { s.heard(0).status = silent; }, "ib"},
+        {"it works again, and still has a detour", [](Source& s) { s.facts[0].detour = PathId(1); },
+         "ib"},
+        {"the only allowed one has a detour over an excluded one",
+         [](Source& s) {
+             s.policy.migration_exclude = {"b", "ib"};
+             s.facts[0].detour = PathId(1);
+         },
+         ""},
         {"it has no carrier",
          [](Source& s) {
              s.heard(0).status = {PathState::blind, BlindReason::link_down};
