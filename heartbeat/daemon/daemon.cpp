@@ -75,7 +75,7 @@ void Daemon::open_network() {
     bonds_ = std::make_unique<BondMender>(
         BondMender::Parts{config_.cluster, core_.node(), *links_, traffic_, journal_});
     detours_ = std::make_unique<Detours>(
-        Detours::Parts{config_, core_.node(), *links_, *bonds_, journal_});
+        Detours::Parts{config_, core_.node(), *links_, *bonds_, traffic_.full_size(), journal_});
     traffic_.open(read_clocks().now);
 }
 

@@ -15,6 +15,8 @@ namespace {
 
 /// A reply takes less than this in a cluster of 32 nodes.
 constexpr Duration answer_time = std::chrono::milliseconds(3);
+/// Without a quorum a node never catches up, and must go by the state that it has.
+constexpr Duration catch_up_time = std::chrono::seconds(30);
 
 }  // namespace
 
@@ -120,7 +122,13 @@ void EventLoop::mend_bonds(const Clocks& clocks) {
 }
 
 void EventLoop::route_detours(const Clocks& clocks) {
+    if (is_silent_) return;  // this wake has found the node removed
     const AgreementRunner* const runner = membership_.runner();
+    // The state at a start may be from before the arming, and would end the detours of the last
+    // run.
+    if (runner != nullptr && !runner->agreement().is_caught_up() &&
+        clocks.now - started_at_ < catch_up_time)
+        return;
     const bool is_armed = runner != nullptr && runner->agreement().state().armed == Armed::yes;
     const auto on_bus = [runner](PathId path, MemberId peer) {
         if (runner == nullptr) return Passage::unknown;

@@ -97,6 +97,7 @@ class EventLoop {
     Detours& detours_;
     bool is_silent_ = false;
     bool is_shutting_down_ = false;
+    Instant started_at_ = read_clocks().now;
     Instant stops_at_ = never;
     std::uint64_t wakes_ = 0;
 };

@@ -93,7 +93,6 @@ Detours::Obstacle Detours::obstacle(PathId path) const {
 
 void Detours::decide(bool is_armed, const BusPassage& bus, Instant now) {
     const Roster& roster = parts_.node.roster();
-    const Matrix& matrix = parts_.node.matrix();
     std::vector<DetourPath> paths;
     for (std::size_t i = 0; i < roster.path_count(); ++i) {
         const PathId path(static_cast<std::uint8_t>(i));
@@ -104,14 +103,9 @@ void Detours::decide(bool is_armed, const BusPassage& bus, Instant now) {
              .may_carry = link != nullptr && found != Obstacle::rp_filter,
              .legs = link == nullptr ? std::vector<PathId>() : parts_.bonds.mended_legs(*link)});
     }
-    const auto traffic = [&](PathId path, MemberId peer) {
-        if (!over(peer, path)) return Passage::fails;
-        // While the peer's daemon is stopped, its storage may still need the route.
-        const auto index = roster.index_of(peer);
-        return index && matrix.current(*index, now) ? bus(path, peer) : Passage::unknown;
-    };
     for (const DetourChange& change :
-         rule_.step({parts_.config.cluster, roster, matrix, paths, traffic, is_armed, now}))
+         rule_.step({parts_.config.cluster, roster, parts_.node.matrix(), paths, bus, is_armed, now,
+                     &parts_.sizes}))
         decided_.insert_or_assign({change.peer, change.path}, change);
 }
 

@@ -31,6 +31,7 @@ class Detours {
         const Node& node;
         const Links& links;
         const BondMender& bonds;
+        const FullSizeWatch& sizes;
         Journal& journal;
     };
     /// The state of the bus's link to a peer on a path. Its packets follow the routes.
