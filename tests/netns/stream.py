@@ -1,8 +1,8 @@
 """Runs inside a node: one end of a TCP connection that is never opened again.
 
     stream.py serve ADDRESS    echoes all that arrives
-    stream.py send ADDRESS     sends large blocks and awaits each echo; prints `open` after the
-                               first, and for each line of its input the longest pause since the last
+    stream.py send ADDRESS     sends large blocks and awaits each echo; prints `open`, and then for
+                               each line of its input the longest pause since the last
 """
 
 from __future__ import annotations
