@@ -60,6 +60,7 @@ std::optional<std::string> demands_of(const Json& rule, const Arrival& arrival) 
 /// Follows the packet through a chain of `table`. Returns true if some packets come out of it.
 bool pass_chain(const Json& items, const Json& table, const std::string& chain,
                 const Arrival& arrival, const std::string& demanded, Admissions& found) {
+    bool has_returned = false;
     for (const Json& item : items) {
         const Json& rule = object_of(item, "rule");
         if (text_of(rule, "chain") != chain || text_of(rule, "table") != text_of(table, "table") ||
@@ -74,11 +75,12 @@ bool pass_chain(const Json& items, const Json& table, const std::string& chain,
         const bool returns =
             target.empty() ? verdict.contains("return")
                            : pass_chain(items, table, target, arrival, demanded + *demands, found);
-        const bool goes_on = target.empty()
-                                 ? !returns && !verdict.contains("accept") &&
-                                       !verdict.contains("drop") && !verdict.contains("reject")
-                                 : returns && verdict.contains("jump");
-        if (demands->empty() && !goes_on) return returns;
+        const bool is_jump = verdict.contains("jump");
+        const bool ends = is_jump ? !returns
+                                  : returns || !target.empty() || verdict.contains("accept") ||
+                                        verdict.contains("drop") || verdict.contains("reject");
+        has_returned = has_returned || (returns && !is_jump);
+        if (demands->empty() && ends) return has_returned;
     }
     return true;
 }

@@ -216,8 +216,11 @@ def test_what_forbids_or_defeats_a_detour(lab: Lab) -> None:
     expect(not end["detour"] and end["detour_in_vain"], f"n2 claims no detour: {end}")
     expect(not changes(lab, "n2", "n1") and foreign in ip(lab, "n2", "route"), "nothing changed")
 
+    # ufw has such a chain, from which only some packets return.
     lab.must("n1", "nft", f"""add table inet filter
         add chain {CHAIN} {{ type filter hook input priority filter; policy drop; }}
+        add chain inet filter local; add rule inet filter local fib daddr type local return
+        add rule inet filter local drop; add rule {CHAIN} jump local
         add rule {CHAIN} iif lo accept; add rule {CHAIN} iifname eth0 accept
         add rule {CHAIN} ip saddr {address(lab, 'n2', 'lan-b')} accept""")
     await_doctor(lab, "n1", "firewall for lan-a: table filter accepts less")
