@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <cstddef>
 #include <map>
 #include <set>
 #include <string>
@@ -82,7 +83,27 @@ bool are_sound_legs(const std::set<std::string>& ports, const std::vector<api::P
     return ports.size() > 1 && std::ranges::includes(sound, ports);
 }
 
-void word_part(Finding& finding, const NetworkPart& place) {
+/// The two running nodes between which the path is cut, if it is cut nowhere else. Where no
+/// others hear each other, that may be a dead switch, unless the path is a mesh.
+std::set<std::string> ends_of_only_cut(const api::Status& status, const api::Path& path) {
+    const std::vector<std::string>& paths = status.matrix.paths;
+    const auto index =
+        static_cast<std::size_t>(std::ranges::find(paths, path.name) - paths.begin());
+    std::set<std::string> ends;
+    bool is_one_link = path.local.routed;
+    for (const api::MatrixView& view : status.matrix.views) {
+        for (const api::MatrixRow& row : view.rows) {
+            const api::Peer* peer = find_peer(status, row.peer);
+            if (!view.current || index >= row.cells.size() || (peer != nullptr && !is_up(*peer)))
+                continue;
+            if (row.cells[index] == PathState::silent) ends.insert({view.observer, row.peer});
+            is_one_link = is_one_link || row.cells[index] == PathState::fresh;
+        }
+    }
+    return is_one_link && ends.size() == 2 ? ends : std::set<std::string>();
+}
+
+void word_part(Finding& finding, const NetworkPart& place, bool is_mesh) {
     const bool is_down = has_code(finding, "path-down");
     std::string suspects;
     if (place.has_sound_legs) {
@@ -95,11 +116,14 @@ void word_part(Finding& finding, const NetworkPart& place) {
         finding.what += fmt::format(" between {} and {}", one, other);
         suspects = fmt::format("{} and {}, their cables, and any switch between them",
                                ports_phrase(one, place), ports_phrase(other, place));
+        if (is_mesh)
+            suspects = fmt::format("the cable between {} and {}, and its ports", one, other);
     } else if (finding.node.empty()) {
         const std::string fate = place.fate.empty() ? "" : " (" + place.fate + ")";
         // The cause of a path that is down for all names its failure domain already.
         if (!is_down) finding.what += fate;
         suspects = fmt::format("the switch of {}{} and its cables", finding.subject, fate);
+        if (is_mesh) suspects = "the cables of " + finding.subject;
     } else {
         const std::string ports = ports_phrase(finding.node, place);
         finding.what += (is_down ? " for " : " at ") + ports;
@@ -144,6 +168,9 @@ void name_network_parts(const Replies& replies, std::vector<Dated>& all) {
         if (has_code(finding, "vm-no-uplink") && by_node.contains(finding.node))
             one.place.ports[finding.node] = ports_of_lost_uplink(replies, finding);
         if (!is_of_network_part(finding)) continue;
+        const api::Path* path = find_path(replies.paths, finding.subject);
+        if (has_code(finding, "path-down") && path != nullptr && finding.node.empty())
+            one.place.suspects = ends_of_only_cut(replies.status, *path);
         for (const auto& [node, ends] : by_node) {
             if (!finding.node.empty() && finding.node != node) continue;
             if (!one.place.suspects.empty() && !one.place.suspects.contains(node)) continue;
@@ -151,11 +178,11 @@ void name_network_parts(const Replies& replies, std::vector<Dated>& all) {
             if (are_sound_legs(ports, *ends, all)) one.place.has_sound_legs = true;
             if (!ports.empty()) one.place.ports[node] = std::move(ports);
         }
-        const api::Path* path = find_path(replies.paths, finding.subject);
         if (path != nullptr && finding.node.empty() && one.place.suspects.empty())
             one.place.fate = path->fate;
-        if (finding.remedy.empty()) word_part(finding, one.place);
-        if (has_code(finding, "path-down") && path != nullptr && path->local.routed)
+        const bool is_mesh = path != nullptr && path->local.routed;
+        if (finding.remedy.empty()) word_part(finding, one.place, is_mesh);
+        if (has_code(finding, "path-down") && is_mesh)
             finding.remedy += " Also check `ip route` and the routing daemon.";
     }
 }

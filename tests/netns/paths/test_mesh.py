@@ -6,6 +6,7 @@ from itertools import combinations, permutations
 
 from check import ask, await_all, eventually, expect, needs, path_states
 from console import CTRL_C
+from lab_steps.health import health, items_of
 from lab_steps.setup import NO_BMC, at_terminal
 from laboratory import Lab
 from plan import number
@@ -64,6 +65,19 @@ def await_states(lab: Lab, **wanted: str) -> None:
     eventually(lambda: seen() == wanted, f"n1 finds {wanted}", seen=seen)
 
 
+def await_cable(lab: Lab, node: str, ends: str) -> None:
+    def item() -> dict[str, str]:
+        return items_of(health(lab, node)).get(f"path-down {MESH}", {"what": "", "remedy": ""})
+
+    def is_named() -> bool:
+        said = item()
+        return (said["what"] == f"the path {MESH} is down between {ends}"
+                and said["remedy"].startswith(f"Check the cable between {ends}")
+                and "switch" not in said["remedy"])
+
+    eventually(is_named, f"health on {node} names the cable between {ends}", seen=item)
+
+
 @needs(nodes=3, paths=1, members="nobody")
 def test_one_address_on_two_ports(lab: Lab) -> None:
     lay_cables(lab)
@@ -86,6 +100,8 @@ def test_one_address_on_two_ports(lab: Lab) -> None:
                "`inquest paths` names the cable")
     eventually(lambda: "to-n1" in lab.run("n2", "inquest", "doctor").out,
                "n2 names its own link, although the route over it is gone")
+    for node in NODES:
+        await_cable(lab, node, "n1 and n2")
     ip(lab, "n3", "link set to-n1 down")
     await_states(lab, n2="blind", n3="blind")
     for node in NODES[1:]:

@@ -136,6 +136,39 @@ TEST_CASE("health: loss over a bond whose legs work points at the trunk") {
     CHECK(has(rack.items().at(0).remedy, "the trunk between the switches"));
 }
 
+TEST_CASE("health: one cable of a mesh is called that on every node") {
+    bool is_mesh = true;
+    std::string remedy = "Check the cable between n1 and n2, and its ports;";
+    SUBCASE("a routed mesh") {}
+    SUBCASE("a path that may have a switch") {
+        is_mesh = false;
+        remedy = "Check port eth0 of n1 and port eth0 of n2, their cables, and any switch between";
+    }
+    Rack rack;
+    rack.spoil("path-down", "leg-a", "");
+    const auto row = [](const char* peer, PathState state) {
+        return api::MatrixRow{.peer = peer, .cells = {PathState::fresh, state, PathState::fresh}};
+    };
+    const PathState cut = PathState::silent;
+    const PathState well = PathState::fresh;
+    for (NodeView& view : rack.views) {
+        view.paths.paths[1].local.routed = is_mesh;
+        view.status.matrix.paths = {"lan", "leg-a", "leg-b"};
+        view.status.matrix.views = {
+            {.observer = "n1", .current = true, .rows = {row("n2", cut), row("n3", well)}},
+            {.observer = "n2", .current = true, .rows = {row("n1", cut), row("n3", well)}},
+            {.observer = "n3", .current = true, .rows = {row("n1", well), row("n2", well)}}};
+    }
+    for (std::size_t asked = 0; asked < 3; ++asked) {
+        const auto items = rack.items(asked);
+        REQUIRE(codes_of(items) == "path-down");
+        CHECK(items[0].what == "the path leg-a is down between n1 and n2");
+        CHECK(items[0].remedy.starts_with(remedy));
+    }
+    rack.views[0].status.matrix.views[2].rows[0] = row("n1", cut);
+    CHECK(has(rack.items().at(0).remedy, is_mesh ? "the cables of leg-a" : "the switch of leg-a"));
+}
+
 TEST_CASE("health: a flapping port stays the item while its node reports no carrier") {
     Rack rack;
     rack.spoil("path-flapping", "leg-a", "n2");
