@@ -88,7 +88,7 @@ std::vector<KnownKey> known_in_recovery() {
         {"probe_vlans", "false", "The nodes send test frames on the guests' VLANs."},
         {"power_on", "false", "A host that was fenced for silence is powered on again."},
         {"mend_bonds", "false",
-         "A node changes the active leg of a bond when that leg carries nothing."},
+         "A node changes the active leg of a bond when that leg drops frames."},
         {"migration_path", "", "The path that live migrations take while it works."},
         {"migration_exclude", "", "A list of the paths that no live migration takes."},
         {"detour_over", "",

@@ -82,6 +82,37 @@ def test_a_mended_bond_brings_silent_guests_back(rack: Rack) -> None:
         expect_nobody_condemned(rack, HOST)
 
 
+def leave_lossy_leg(rack: Rack, way: str) -> None:
+    """The loss goes on for a minute after the change, which is longer than its trial."""
+    restore_and_prove(rack)
+    nodes = rack.state().node_names()
+
+    def changes() -> dict[str, int]:
+        return {node: rack.log(node).count("state=chosen") for node in nodes}
+
+    wanted = changes()
+    wanted[HOST] += 1
+    began = time.monotonic()
+    rack.roughen(HOST, "leg-a", 20, ways=(way,))
+    eventually(lambda: active_card(rack, HOST) == "eth1", f"{HOST} changes legs", 180, pause=1)
+    print(f"      20 % loss, {way}: left after {time.monotonic() - began:.0f} s", flush=True)
+    await_log(rack, HOST, "eth0 keeps losing frames")
+    Outages(rack).expect_over()
+    time.sleep(60)
+    expect(changes() == wanted, f"only {HOST} has changed legs, and only once: {changes()}")
+
+
+@pytest.mark.parametrize("way", ["in", "out"])
+@on(daemons.make_bare)
+def test_a_bond_leaves_a_lossy_leg(rack: Rack, way: str) -> None:
+    with powered_off_afterwards(rack):
+        silent_guests.build(rack)
+        found_mending(rack, HARDWARE_TIMING)
+        silent_guests.start_client(rack, 1)
+        leave_lossy_leg(rack, way)
+        expect_nobody_condemned(rack, HOST)
+
+
 @pytest.mark.parametrize("monitor", ["miimon", "arp", "inquest"])
 @on(daemons.make_bare)
 def test_outages_beside_the_kernel(rack: Rack, monitor: str) -> None:

@@ -27,15 +27,16 @@ void CellJudge::sampled(const World& world) {
         if (now == cell_fault_at && !health_.health(host).findings.empty())
             objections_.insert("before the fault, health says" + items_text(health_.health(host)));
         if (now >= cell_judged_at - 10s && now <= cell_judged_at) judge_health(world, host);
-        if (now != cell_judged_at) continue;
         const Network& network = world.network();
         const PathId ip = network.bond()->ip;
         const PathId storage = part_.ceph == "ib" ? world.cluster().members[0].paths.back() : ip;
         const bool has_uplink =
             !world.host(host).guard()->hypervisor().uplink_outage().has(world.now());
-        if (host > 0 && ((has_uplink && !network.is_well(0, host, ip)) ||
-                         !network.is_well(0, host, network.route(0, host, storage))))
-            cost_ = std::max(cost_, CellCost::loss);
+        if (host == 0 || ((!has_uplink || network.is_well(0, host, ip)) &&
+                          network.is_well(0, host, network.route(0, host, storage))))
+            continue;
+        if (way_.defects.front() == Defect::lossy) cost_ = std::max(cost_, CellCost::short_loss);
+        if (now == cell_judged_at) cost_ = std::max(cost_, CellCost::loss);
     }
 }
 

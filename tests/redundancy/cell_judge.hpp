@@ -16,7 +16,15 @@
 namespace inquest::sim {
 
 /// What the guests' traffic and their storage suffer, the mildest first.
-enum class CellCost : std::uint8_t { nothing, short_gap, storage_gap, loss, offline, failed };
+enum class CellCost : std::uint8_t {
+    nothing,
+    short_gap,
+    storage_gap,
+    short_loss,
+    loss,
+    offline,
+    failed
+};
 
 class CellJudge : public Watcher {
  public:

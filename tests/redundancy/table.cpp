@@ -16,6 +16,7 @@ std::string cost_text(CellCost cost) {
         case CellCost::nothing: return "nothing";
         case CellCost::short_gap: return "under 3 s";
         case CellCost::storage_gap: return "storage waits";
+        case CellCost::short_loss: return "briefly slow";
         case CellCost::loss: return "slow";
         case CellCost::offline: return "guests offline";
         case CellCost::failed: return "FAILED";

@@ -48,6 +48,23 @@ Passage passage_of(const BondEvidence& evidence, PassageTest test, std::span<con
     return has_failure && !has_doubt ? Passage::fails : Passage::unknown;
 }
 
+/// The figure of a silent pair stands still, so it does not count.
+std::optional<double> common_loss(const BondEvidence& evidence, std::span<const PathId> paths,
+                                  std::span<const std::size_t> peers) {
+    std::optional<double> in;
+    double out = 1;
+    for (const std::size_t peer : peers) {
+        for (const PathId path : paths) {
+            if (beats_pass(evidence, path, peer) != Passage::works) continue;
+            const MemberId id = evidence.roster.id(peer);
+            in = std::min(in.value_or(1), evidence.loss_from(path, id));
+            out = std::min(out, evidence.probes.outbound_loss(path, id));
+        }
+    }
+    if (!in) return std::nullopt;
+    return std::max(*in, out);
+}
+
 bool is_bond_split(const BondEvidence& evidence, PassageTest test, const BondReading& bond,
                    std::span<const std::size_t> peers) {
     return std::ranges::any_of(peers, [&](const std::size_t& peer) {
@@ -79,7 +96,9 @@ void add_evidence(BondReading& bond, const BondEvidence& evidence) {
             living.push_back(peer);
     }
     bond.ip = passage_of(evidence, beats_pass, bond.paths, living);
+    bond.ip_loss = common_loss(evidence, bond.paths, living);
     for (BondReading::Leg& leg : bond.legs) {
+        leg.loss = common_loss(evidence, leg.paths, living);
         leg.beats = passage_of(evidence, beats_pass, leg.paths, living);
         leg.full_size = passage_of(evidence, probes_pass, leg.paths, living);
     }

@@ -33,11 +33,15 @@ struct BondReading {
         bool is_up = true;            ///< the kernel would accept it as the active leg
         Passage beats = Passage::unknown;
         Passage full_size = Passage::unknown;
+        std::optional<double> loss{};  ///< like `ip_loss`
     };
     std::vector<Leg> legs{};
     std::vector<PathId> paths{};    ///< over the bond
     std::string active{};           ///< empty: the bond has no active leg
     Passage ip = Passage::unknown;  ///< of the heartbeats on `paths`
+    /// The share of heartbeats that is lost with every peer, in the worse direction. So one sound
+    /// peer clears this node. Nothing: they pass with no peer.
+    std::optional<double> ip_loss{};
     BondSplit split = BondSplit::none;
     bool may_change = false;   ///< the cluster is armed, and has `mend_bonds`
     bool is_changing = false;  ///< the kernel has not answered the last order yet
@@ -47,6 +51,7 @@ struct BondEvidence {
     const Matrix& matrix;
     const Roster& roster;
     const FullSizeWatch& probes;
+    FullSizeWatch::InboundLoss loss_from;
     Instant now;
 };
 
@@ -54,7 +59,7 @@ struct BondEvidence {
 std::optional<Passage> beats_between(const Matrix& matrix, std::size_t self, std::size_t peer,
                                      PathId path);
 
-/// Sets `ip`, `split`, and each leg's `beats` and `full_size`. The caller sets all else.
+/// Sets `ip`, `ip_loss`, `split`, and each leg's `beats`, `full_size` and `loss`.
 void add_evidence(BondReading& bond, const BondEvidence& evidence);
 
 }  // namespace inquest

@@ -20,6 +20,7 @@ enum class BondFault : std::uint8_t {
     none,
     dead_leg,   ///< the active leg carries nothing, and a spare leg is proven
     small_mtu,  ///< the active leg loses full-size frames, and a spare leg carries them
+    lossy_leg,  ///< the active leg keeps losing frames, and a spare leg does not
     no_trunk,   ///< IP fails over a leg whose own heartbeats pass
 };
 
@@ -57,26 +58,39 @@ class BondRule {
         BondFault fault = BondFault::none;
         Instant since{};
     };
+    /// The loss that the active leg and IP have in common, since it last fell clearly.
+    struct LossSpell {
+        double peak = 0;
+        Duration length{};
+    };
 
     void forget_undone_change(const BondReading& bond);
     void watch_dead_leg(const BondReading& bond);
+    void watch_loss(const BondReading& bond, const Timing& timing, Instant now);
     void prove_legs(const BondReading& bond, const Timing& timing, Instant now);
     bool is_proven(const BondReading::Leg& leg, Instant now) const;
     const BondReading::Leg* best_spare(const BondReading& bond, Instant now) const;
     void diagnose(const BondReading& bond, const Timing& timing, Instant now);
     LegOrder begin_trial(const BondReading& bond, Instant now);
     std::optional<LegOrder> judge_trial(const BondReading& bond, const Timing& timing, Instant now);
+    std::optional<LegOrder> judge_loss_trial(const BondReading& bond, const Timing& timing,
+                                             Instant now);
+    LegOrder undo(const Trial& trial);
     void rest(Instant now);
 
     std::map<std::string, Proof> proofs_;  ///< by leg
     std::string active_;
     std::string dead_leg_;  ///< failed while it was active, and has not worked since
     bool has_dead_leg_returned_ = false;
+    LossSpell loss_;
+    Instant loss_watched_at_{};
     BondFault suspected_ = BondFault::none;
     Instant suspected_since_{};
     BondFault fault_ = BondFault::none;
     std::string spare_;
     std::optional<Trial> trial_;
+    /// Follows the trial of a change from a lossy leg. It is long, so it delays no other cure.
+    std::optional<Trial> loss_trial_;
     std::string chosen_;  ///< by the last change, until the bond leaves that leg
     BondFault uncured_ = BondFault::none;
     int changes_ = 0;  ///< since the bond was last calm

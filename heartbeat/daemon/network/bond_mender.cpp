@@ -62,8 +62,9 @@ BondReading BondMender::read(const netmon::Link& bond, Instant now) const {
             if (leg.name == link->name) leg.paths.push_back(path);
         }
     }
-    add_evidence(reading,
-                 {parts_.node.matrix(), parts_.node.roster(), parts_.traffic.full_size(), now});
+    const Node& node = parts_.node;
+    const auto loss = std::bind_front(&Node::loss_from, &node);
+    add_evidence(reading, {node.matrix(), node.roster(), parts_.traffic.full_size(), loss, now});
     return reading;
 }
 

@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <functional>
 #include <utility>
 
 namespace inquest::sim {
@@ -79,7 +80,8 @@ void World::mend_bond(std::size_t place) {
     for (const PathId leg : bond.legs)
         reading.legs.push_back(
             {.name = port_name(leg), .paths = {leg}, .is_up = network_.carrier(place, leg)});
-    add_evidence(reading, {node.matrix(), node.roster(), rules.sizes, local});
+    const auto loss = std::bind_front(&Node::loss_from, &node);
+    add_evidence(reading, {node.matrix(), node.roster(), rules.sizes, loss, local});
     const auto order = rules.bond.step(reading, timing, local);
     if (!order) return;
     const Transition told{.kind = Transition::Kind::leg,

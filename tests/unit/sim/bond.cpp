@@ -6,6 +6,7 @@
 #include <doctest/doctest.h>
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <string>
 
 namespace inquest::sim::bond_test {
@@ -63,6 +64,20 @@ TEST_SUITE("sim.bond") {
         CHECK(choices("topology 4" + bond_paths + bond_lines +
                       "0s active-leg n2 n4 leg-b\n2s recovery\n15s trunk-fault deaf\n30s expect "
                       "all alive") == "eth1@17 ");
+    }
+
+    TEST_CASE("only the node with the lossy leg leaves it, and all leave a lossy switch") {
+        const auto legs = [](const std::string& fault) {
+            return choices(three + "2s recovery\n15s " + fault + " lossy\n120s end");
+        };
+        for (const char* fault : {"port-fault n2 leg-a", "switch-fault sw-a"}) {
+            const std::string chosen = legs(fault);
+            CAPTURE(chosen);
+            CHECK(chosen.starts_with("eth2@"));
+            CHECK(std::ranges::count(chosen, '@') == 1);
+        }
+        CHECK(legs("port-fault n3 leg-a").empty());
+        CHECK(legs("port-fault n2 leg-a leg-b").empty());
     }
 
     TEST_CASE("it needs no quorum") {
