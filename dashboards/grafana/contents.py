@@ -120,6 +120,12 @@ DASHBOARDS = {
                'max by (path, node, cause) (max_over_time(inquest_path_warning{path=~"$path"}'
                f"[$__rate_interval]) {NODE}) > 0"},
               height=5, words=NONE | {"warning": "orange"}, empty="No warning"),
+        Panel("timeline", "Detours", 24,
+              "Another path carries this one's traffic. `inquest paths` names it.",
+              {"{{path}}: {{node}} to {{peer}}":
+               'max by (path, node, peer) (max_over_time(inquest_path_detour{path=~"$path"}'
+               f"[$__rate_interval]) {NODE}) > 0"},
+              height=5, words=NONE | {"detour": "orange"}, empty="No detour"),
         Panel("history", "States", 24, "Who hears whom, over time: the worst within each block.",
               {"{{path}}: {{node}} hears {{peer}}":
                "max by (path, node, peer) (max_over_time("

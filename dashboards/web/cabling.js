@@ -10,7 +10,7 @@ import { listed } from './phrases.js';
  * @typedef {{good: boolean, interface: string, address: string, links?: Link[],
  *     bond?: {name: string, legs: Leg[]}, hca?: {device: string, port: number, up: boolean}}} Local
  * @typedef {{name: string, kind: string, fate: string, off: boolean, local: Local,
- *     peers: {name: string}[]}} Path
+ *     peers: {name: string, detour?: string}[]}} Path
  * @typedef {{paths: string[], peers: string[], port: string, what: string, remedy: string}} Warning
  * @typedef {{paths: Path[], warnings?: Warning[]}} Paths
  * @typedef {{node: string, isolated: boolean, peers: {name: string, verdict: string}[],
@@ -18,7 +18,8 @@ import { listed } from './phrases.js';
  * @typedef {{name: string, label: string, health: Health, bond: string, standby: boolean}} Port
  * @typedef {{name: string, fate: string, ports: string[], health: Health,
  *     cables: Record<string, Health>}} Rail a path: its switch, and each node's cable to it
- * @typedef {{name: string, word: string, cables: Health[]}} Row
+ * @typedef {{path: string, over: string}} Detour
+ * @typedef {{name: string, word: string, cables: Health[], detours: Detour[]}} Row
  * @typedef {{health: Health, text: string}} Note
  * @typedef {{node: string, word: string, ports: Port[], rails: Rail[], rows: Row[],
  *     notes: Note[]}} Cabling
@@ -156,10 +157,26 @@ function condensed(rows) {
         (row) => row.word === 'yes' && !row.cables.some((one) => one === 'no' || one === 'partly'),
     );
     if (rows.length <= rows_max || !model) return rows;
-    const rest = rows.filter((row) => row.word !== 'yes' || `${row.cables}` !== `${model.cables}`);
+    /** @type {(row: Row) => string} */
+    const looks = (row) => JSON.stringify([row.word, row.cables, row.detours]);
+    const rest = rows.filter((row) => looks(row) !== looks(model));
     const alike = rows.length - rest.length;
     return alike < 2 ? rows : [...rest, { ...model, name: `${alike} nodes` }];
 }
+
+/** @type {(paths: Path[], node: string) => Detour[]} */
+const detours_to = (paths, node) =>
+    paths.flatMap((path) => {
+        const over = path.peers.find((peer) => peer.name === node)?.detour;
+        return over ? [{ path: path.name, over }] : [];
+    });
+
+/** @type {(path: Path) => string[]} */
+const detour_notes = ({ name, peers }) =>
+    [...new Set(peers.map((peer) => peer.detour).filter(Boolean))].map((over) => {
+        const nodes = peers.filter((peer) => peer.detour === over).map((peer) => peer.name);
+        return `Traffic to ${listed(nodes)} goes round ${name} over ${over}`;
+    });
 
 /** @type {(status: Status, paths: Path[], warnings: Warning[]) => Note[]} */
 function notes_of(status, paths, warnings) {
@@ -176,6 +193,7 @@ function notes_of(status, paths, warnings) {
     return [
         ...(missed.length > 0 ? [note('no', `No heartbeats from ${listed(missed)}`)] : []),
         ...[...status.matrix.faults, ...new Set(legs)].map((text) => note('no', text)),
+        ...paths.flatMap(detour_notes).map((text) => note('partly', text)),
         ...warnings.map((one) => note('partly', `${one.what}; ${one.remedy}`)),
     ];
 }
@@ -208,6 +226,7 @@ export function cabling(status, reply) {
         name: peer.name,
         word: present.includes(peer) && peer.verdict !== 'unknown' ? 'yes' : peer.verdict,
         cables: rails.map((rail) => rail.cables[peer.name] ?? 'unknown'),
+        detours: detours_to(paths, peer.name),
     }));
     return {
         node: status.node,

@@ -4,7 +4,7 @@ import { drawing, element, rebuild } from './elements.js';
 import { mark, shape_of, shape_parts, tone_of } from './marks.js';
 import { sentence } from './phrases.js';
 
-/** @import {Cabling, Health, Port, Rail, Row} from './cabling.js' */
+/** @import {Cabling, Detour, Health, Port, Rail, Row} from './cabling.js' */
 /** @typedef {{left: number, span: number, port_y: number, switch_y: number}} Frame */
 
 // In units of the picture; its text is 12 high.
@@ -141,6 +141,21 @@ function network_switch(frame, rails, fate) {
 /** @type {(frame: Frame, index: number) => number} */
 const row_y = (frame, index) => frame.switch_y + switch_height + row_height * (index + 0.8);
 
+/**
+ * An arrow below a peer's row, from the path that has failed to the one that stands in.
+ * @type {(frame: Frame, rails: Rail[], y: number, node: string, detour: Detour) => Element}
+ */
+function detour_arrow(frame, rails, y, node, { path, over }) {
+    const names = rails.map((rail) => rail.name);
+    const [from, to] = [path, over].map((name) => centre(frame, names.indexOf(name), rails.length));
+    const side = Math.sign(to - from);
+    const [start, end] = [from + 10 * side, to - 11 * side];
+    const line = `M${start} ${y + 4}q${4 * side} 6 ${12 * side} 6H${end}`;
+    const head = `m${-6 * side} -4l${6 * side} 4l${-6 * side} 4`;
+    const name = `detour to ${node} from ${path} over ${over}`;
+    return part(name, 'partly', wire(line + head, 'detour'));
+}
+
 /** @type {(frame: Frame, rails: Rail[], row: Row, y: number) => unknown[]} */
 function peer(frame, rails, row, y) {
     return [
@@ -152,6 +167,7 @@ function peer(frame, rails, row, y) {
             symbol(13, y, row.word),
             label(23, y, row.name, 'strong'),
         ),
+        row.detours.map((detour) => detour_arrow(frame, rails, y, row.name, detour)),
         row.cables.map(
             (health, i) =>
                 health !== 'off' &&

@@ -36,6 +36,10 @@ const of_kind = {
         e.to === 'ready' ? `${e.peers} can be fenced` : `Fencing of ${e.peers}: ${e.to}`,
     leg: (e) =>
         `${e.leg ?? 'A leg'} of ${e.bond ?? 'a bond'} on ${e.observer} is ${e.to.replaceAll('-', ' ')}`,
+    detour: (e) =>
+        e.to === 'none'
+            ? `${e.observer} ends its detour round ${e.paths} to ${e.peers}`
+            : `${e.observer} goes round ${e.paths} to ${e.peers} over ${e.to}`,
     flapping: (e) => `${e.peers} on ${e.paths}: ${e.to}`,
     'path-health': (e) => (e.to === 'warning' ? 'Path warning' : 'Path warning ended'),
     downtime: (e) => e.reason,
@@ -110,7 +114,7 @@ function by_paths(events) {
 
 function by_peers(items) {
     const fits = (one, other) =>
-        ['path', 'verdict'].includes(one.event) &&
+        ['path', 'verdict', 'detour'].includes(one.event) &&
         one.reason === other.reason &&
         String(one.paths) === String(other.paths);
     return joined(items, fits, (one, other) => {

@@ -304,6 +304,10 @@ void path_quality(Page& page, const std::vector<PeerPath>& all, const api::Statu
         Family loss = page.gauge("path_loss_ratio", "Share of the peer's beats that were lost");
         for (const PeerPath& one : all) loss.add(one.peer.loss, one.labels());
     }
+    {
+        Family detour = page.gauge("path_detour", "Whether another path carries its traffic");
+        for (const PeerPath& one : all) detour.add(!one.peer.detour.empty(), one.labels());
+    }
     Family flaps = page.counter("path_flaps_total", "How often the path fell silent");
     for (const PeerPath& one : all) flaps.add(one.peer.flaps, one.labels());
 }

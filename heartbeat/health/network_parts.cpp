@@ -141,6 +141,14 @@ void word_part(Finding& finding, const NetworkPart& place, bool is_mesh) {
         finding.remedy += is_down ? "; `inquest status --matrix` shows who hears whom." : ".";
 }
 
+void mention_detour(Finding& finding, const std::vector<Dated>& all) {
+    if (!has_code(finding, "path-down")) return;
+    for (const Dated& one : all) {
+        if (has_code(one.finding, "path-detoured") && one.finding.subject == finding.subject)
+            finding.what += ", and " + one.finding.what;
+    }
+}
+
 bool is_of_network_part(const Finding& finding) {
     return has_code(finding, "path-down") || has_code(finding, "path-unreliable") ||
            has_code(finding, "path-flapping") || has_code(finding, "path-mtu") ||
@@ -182,6 +190,7 @@ void name_network_parts(const Replies& replies, std::vector<Dated>& all) {
             one.place.fate = path->fate;
         const bool is_mesh = path != nullptr && path->local.routed;
         if (finding.remedy.empty()) word_part(finding, one.place, is_mesh);
+        mention_detour(finding, all);
         if (has_code(finding, "path-down") && is_mesh)
             finding.remedy += " Also check `ip route` and the routing daemon.";
     }

@@ -35,6 +35,26 @@ void check_local_end(const std::string& self, const api::Path& path, Raised& rai
     if (path.peers.empty()) raise.all.pop_back();
 }
 
+void check_detours(const api::Status& status, const api::Path& path, Raised& raise) {
+    for (const api::PathPeer& end : path.peers) {
+        const api::Peer* peer = find_peer(status, end.name);
+        if (peer == nullptr || !is_up(*peer)) continue;
+        if (end.is_detour_in_vain)
+            raise("detour-in-vain",
+                  {.subject = path.name,
+                   .what = "a detour for " + path.name + " has carried nothing",
+                   .cause = status.node + " has tried it towards " + end.name,
+                   .remedy = "Run `inquest doctor` on those nodes: a firewall or `rp_filter` may "
+                             "drop the packets. Inquest keeps trying."});
+        else if (!end.detour.empty())
+            raise("path-detoured",
+                  {.subject = path.name,
+                   .what = "traffic goes round " + path.name + " over " + end.detour,
+                   .cause = path.name + " has failed",
+                   .remedy = "It returns by itself once the path has worked for a while."});
+    }
+}
+
 bool is_heard_on_any_path(const api::Peer& peer) {
     return peer.relayed || std::ranges::any_of(peer.paths, [](const api::PeerPath& path) {
                return path.state == PathState::fresh;
@@ -156,6 +176,7 @@ void check_network(const Replies& replies, Raised& raise) {
         if (path.off || path.local.address.empty()) continue;
         check_local_end(replies.status.node, path, raise);
         check_bus(replies.status, path, raise);
+        check_detours(replies.status, path, raise);
     }
     check_quality(replies.status, raise);
 }

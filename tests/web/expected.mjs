@@ -29,6 +29,7 @@ export const scenes = {
         lacks: ['switch port of n3'],
     },
     'switch-off': { head: 'Warning', items: ['path-down leg-a'], lacks: ['degraded'] },
+    detour: { head: 'Warning', items: ['path-down ib'], says: ['and traffic goes round ib over'] },
     'own-leg': { head: 'Warning', items: ['path-down leg-b'] },
     worsening: { head: 'Warning', items: ['path-unreliable lan,leg-b', 'path-unreliable leg-a'] },
     lost: {
@@ -98,6 +99,7 @@ export const marked = {
     'leg-dead': ['cable of n3 on leg-b'],
     muted: ['cable of n3 on leg-b'],
     'switch-off': ['switch sw-a'],
+    detour: ['switch sw-ib', ...['n2', 'n3', 'n4'].map((n) => `detour to ${n} from ib over lan`)],
     'own-leg': ['bond bond0', 'port eth1', 'cable of n1 on leg-b'],
     worsening: ['bond bond0', 'port eth1', 'cable of n3 on leg-a'],
     lost: ['node n3'],

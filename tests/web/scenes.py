@@ -110,6 +110,21 @@ def switch_off(now: datetime) -> World:
     return world
 
 
+def detour(now: datetime) -> World:
+    """The InfiniBand switch is dead, and Ethernet stands in."""
+    world = rack(now)
+    world.since = now - timedelta(minutes=3)
+    fault = "ib is down (sw-ib)"
+    world.states = {(one, other, "ib"): "silent" for one in world.members
+                    for other in world.members}
+    world.verdicts = {name: ("degraded", fault) for name in PEERS}
+    world.faults.append(("ib", "", fault))
+    world.detours = {(name, "ib"): "lan" for name in PEERS}
+    world.events += [event(world.since, "detour", name, "lan", was="none", path="ib",
+                           reason="ib has failed") for name in PEERS]
+    return world
+
+
 def own_leg(now: datetime) -> World:
     """The cable of n1's standby leg is pulled."""
     world = rack(now)
@@ -287,5 +302,5 @@ SCENES: dict[str, Callable[[datetime], World]] = {
     "observing": observing, "no-quorum": no_quorum, "silent": healthy,
     "markup": markup, "own-leg": own_leg, "worsening": worsening,
     "muted": muted, "stopped": healthy, "starting": after(13), "unproven": unproven,
-    "logged-out": healthy,
+    "logged-out": healthy, "detour": detour,
 }

@@ -40,6 +40,7 @@ class World:
     members: list[str]
     paths: list[str]
     states: dict[tuple[str, str, str], str] = field(default_factory=dict)  # listener, speaker, path
+    detours: dict[tuple[str, str], str] = field(default_factory=dict)  # by peer and path
     verdicts: dict[str, tuple[str, str]] = field(default_factory=dict)  # peer: verdict, reason
     condemned: dict[str, dict] = field(default_factory=dict)
     faults: list[tuple[str, str, str]] = field(default_factory=list)  # path, node, what
@@ -183,7 +184,8 @@ def paths(world: World) -> dict:
     for place, name in enumerate(world.paths):
         told = {**template, "name": name, "fate": FATES[name], "local": local_side(world, name)}
         told["peers"] = [{**template["peers"][0], "name": other, "rtt_us": 180 + 37 * place,
-                          "state": world.state(world.members[0], other, name)}
+                          "state": world.state(world.members[0], other, name),
+                          "detour": world.detours.get((other, name), "")}
                          for other in world.members[1:]]
         all_paths.append(told)
     return {"node": world.members[0], "paths": all_paths, "flapping": [], "lost_together": [],

@@ -7,7 +7,9 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdio>
+#include <map>
 #include <optional>
+#include <vector>
 
 namespace inquest::cli {
 namespace {
@@ -168,6 +170,21 @@ std::string peers(const Screen& screen, const api::Path& path) {
                           buses, reasons});
 }
 
+std::string detours(const Screen& screen, const api::Path& path) {
+    std::map<std::string, std::vector<std::string>> peers_by_line;
+    for (const api::PathPeer& peer : path.peers) {
+        if (!peer.detour.empty())
+            peers_by_line["Detour over " + peer.detour].push_back(peer.name);
+        else if (peer.is_detour_in_vain)
+            peers_by_line["A detour has carried nothing"].push_back(peer.name);
+    }
+    std::string text;
+    for (const auto& [what, names] : peers_by_line)
+        text += paragraph("  ", paint(screen, Tone::warning, what) + " to " + listing(names),
+                          screen.width);
+    return text;
+}
+
 std::string path_warnings_text(const Screen& screen, const api::Paths& reply) {
     std::string text;
     for (const api::PathWarning& warning : reply.warnings) {
@@ -183,7 +200,7 @@ std::string paths_text(const Screen& screen, const api::Paths& reply) {
     std::string text;
     for (const api::Path& path : reply.paths) {
         text += (text.empty() ? "" : "\n") + title(screen, path) + legs(screen, path) +
-                hca(screen, path) + peers(screen, path);
+                hca(screen, path) + peers(screen, path) + detours(screen, path);
     }
     if (text.empty()) return "There is no path.\n";
     const std::string history = path_warnings_text(screen, reply) + flapping_text(screen, reply) +

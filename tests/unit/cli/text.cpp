@@ -291,6 +291,18 @@ TEST_SUITE("cli text") {
                         "eth2 ready\n") != std::string::npos);
     }
 
+    TEST_CASE("a detour shows below its path, and as an event") {
+        const std::string text =
+            paths_text(pipe, drawn::paths(json(R"({"paths":[{"name":"ib","peers":[
+ {"name":"n2","detour":"lan"},{"name":"n3","detour":"lan"},
+ {"name":"n4","detour_in_vain":true}]}]})")));
+        CHECK(text.ends_with(
+            "  A detour has carried nothing to n4\n  Detour over lan to n2 and n3\n"));
+        CHECK(event_text(pipe, json(R"({"observer":"n1","event":"detour","peer":"n2","path":"ib",
+ "from":"none","to":"lan","reason":"ib has failed"})"))
+                  .ends_with("detour    n2 on ib      none -> lan             ib has failed\n"));
+    }
+
     TEST_CASE("two conclusions are sentences, with what they rest on") {
         const reboot_reason::Conclusion<reboot_reason::BootEnd> boot{
             .end = reboot_reason::BootEnd::crashed,

@@ -69,6 +69,8 @@ const std::map<std::string_view, void (*)(V&)> faults{
     {"bond-on-bad-leg", [](V& v) { break_bond(v, "bond-on-bad-leg"); }},
     {"bond-no-trunk", [](V& v) { break_bond(v, "bond-no-trunk"); }},
     {"bus-down", [](V& v) { v.paths.paths[0].peers[0].bus.emplace(); }},
+    {"path-detoured", [](V& v) { v.paths.paths[0].peers[0].detour = "ib"; }},
+    {"detour-in-vain", [](V& v) { v.paths.paths[0].peers[0].is_detour_in_vain = true; }},
     {"paths-share-a-part", [](V& v) { v.status.shared_paths = {{"a and b", "eth0", "part"}}; }},
     {"not-armed", [](V& v) { v.status.armed = false; }},
     {"quorum-no-reserve", [](V& v) { v.status.voters = 2; }},

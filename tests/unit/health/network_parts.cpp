@@ -252,4 +252,37 @@ TEST_CASE("health: a peer that dies again and again is no bad port") {
     CHECK(items[0].what == "n2 is flapping on all paths");
 }
 
+TEST_CASE("health: each node names the broken part, and the detour that only two of them take") {
+    Rack rack;
+    rack.spoil("path-down", "lan", "n2");
+    const std::string before = rack.items().at(0).what;
+    rack.views[0].paths.paths[0].peers = {{.name = "n2", .detour = "ib"}};
+    rack.views[1].paths.paths[0].peers = {{.name = "n1", .detour = "ib"}};
+    for (std::size_t asked = 0; asked < 3; ++asked) {
+        const auto items = rack.items(asked);
+        REQUIRE(codes_of(items) == "path-down");
+        CHECK(summary_of(items[0]) == before + ", and traffic goes round lan over ib");
+    }
+    NodeView& view = rack.views[0];
+    CHECK(view.after().list.advice.empty());
+
+    view.status.matrix.path_faults->clear();
+    view.findings.peers.clear();
+    const api::Health repaired = view.after().list;
+    CHECK(repaired.findings.empty());
+    CHECK(codes_of(repaired.advice) == "path-detoured");
+}
+
+TEST_CASE("health: a detour in vain is a fault of its own, while its peer runs") {
+    NodeView view;
+    view.status.matrix.path_faults->push_back({"lan-a", "", "sw-a"});
+    view.paths.paths[0].peers[0].is_detour_in_vain = true;
+    const auto items = view.after().list.findings;
+    REQUIRE(codes_of(items) == "detour-in-vain path-down");
+    CHECK(has(items[0].remedy, "rp_filter"));
+    CHECK_FALSE(has(items[1].what, "goes round"));
+    view.lose_n3(30s);
+    CHECK_FALSE(has(codes_of(view.after().list.findings), "detour"));
+}
+
 }  // namespace inquest::health::test::network_parts
