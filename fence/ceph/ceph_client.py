@@ -99,6 +99,12 @@ class Client:
         found |= {f"osd.{one['osd']}": one for one in osd_map["osds"] if one["up"]}
         return {name: public_addresses(one) for name, one in found.items()}
 
+    def servers(self, osd_map: Json) -> set[str]:
+        """The addresses of those daemons, also on the cluster network."""
+        inner = [osd["cluster_addrs"]["addrvec"] for osd in osd_map["osds"] if osd["up"]]
+        found = {host_of(one["addr"]) for addresses in inner for one in addresses}
+        return found.union(*self.daemons(osd_map).values())
+
     def own_addresses(self, osd_map: Json, earlier: Iterable[str] = ()) -> set[str]:
         """The addresses by which Ceph may know a client of this host. While a route is missing,
         the `earlier` ones that this host still has count too, since the route may come back."""

@@ -20,6 +20,7 @@ struct Row {
 
 constexpr std::array rows{
     Row{"ceph", Default::yes},
+    Row{"detours", Default::yes},
     Row{"forbid_sleep", Default::yes},
     Row{"long_lease", Default::yes},
     Row{"mend_bonds", Default::yes},
@@ -37,6 +38,7 @@ constexpr std::array rows{
     Row{"notify.test", Default::if_asked},      // sends a message
     Row{"timing", Default::if_asked},           // slows each failover of virtual nodes
     Row{"ceph_timers", Default::no},            // changes all of Ceph
+    Row{"detour_storage", Default::no},         // sends storage traffic past the guests
     Row{"short_lease", Default::no},            // stops VMs after a short outage
     Row{"trust_watchdog", Default::no},         // a late reset runs a VM twice
 };

@@ -16,7 +16,7 @@ bool is_proposed(std::string_view key);
 /// The keys that are yes where no person is asked.
 std::set<std::string> assumed_keys();
 
-/// Without `mend_bonds`, which needs the paths that only the wizard gives a bond's legs.
+/// Without `mend_bonds` and `detour_over`, which need what only setup finds out about the networks.
 RecoveryPolicy default_recovery();
 
 }  // namespace inquest::config

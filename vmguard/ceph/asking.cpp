@@ -17,7 +17,7 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Pool, name, is_rbd, is_full, size, min_size)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Timer, name, value, proposed)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Watch, address, id, cookie, is_local)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Cluster, health, checks, daemons, pools, monitors, own, blocked,
-                                   ranges, may_block, keeps_notes, cuts, long_timers)
+                                   ranges, may_block, keeps_notes, cuts, long_timers, servers)
 
 namespace {
 

@@ -38,6 +38,7 @@ struct Cluster {
     bool keeps_notes = true;                    ///< the user may store what fence_ceph has cut
     std::map<std::string, Addresses> cuts;      ///< those notes, by node
     std::vector<Timer> long_timers{};           ///< those above their proposed values
+    Addresses servers{};  ///< of all monitors and OSDs, also on the cluster network
 };
 
 }  // namespace inquest::ceph

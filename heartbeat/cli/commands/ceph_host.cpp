@@ -3,6 +3,7 @@
 #include "heartbeat/base/files/reading.hpp"
 #include "heartbeat/base/saved_text.hpp"
 #include "heartbeat/cli/client/agreed_config.hpp"
+#include "heartbeat/cli/commands/stand_ins.hpp"
 #include "heartbeat/cli/text/ceph_checks.hpp"
 #include "heartbeat/cli/text/reply.hpp"
 #include "heartbeat/config/ceph_device.hpp"
@@ -74,6 +75,8 @@ void add_ceph_checks(const Command& command, api::Checks& checks) {
                              cluster.error().why, "see `ceph status`"}
                                                      .coded("ceph-unreachable"));
                      for (const api::Check& check : ceph_checks(*cluster, device, state, self))
+                         checks.push_back(check);
+                     for (const api::Check& check : storage_detour_checks(state, cluster->servers))
                          checks.push_back(check);
                  });
 }

@@ -104,6 +104,18 @@ void ask_option(Plan& plan, const Option& option) {
     if (!plan.choices[option.key] && !option.left_out.empty()) plan.choices.erase(option.key);
 }
 
+/// It is off by default, and yet the only thing that saves a Ceph on one switch.
+void ask_storage_detour(Plan& plan) {
+    const auto knows_ceph = [](const PlannedNode& node) {
+        return !node.facts.ceph_addresses.empty();
+    };
+    if (std::ranges::none_of(plan.nodes, knows_ceph)) return;
+    for (const Option& option : options_of(plan)) {
+        if (option.key == "detour_storage" && !option.was_on && !plan.choices.contains(option.key))
+            ask_option(plan, option);
+    }
+}
+
 void ask_panic_delay(Plan& plan) {
     const auto has_kdump = [](const PlannedNode& node) { return node.facts.has_kdump; };
     if (plan.is_for_witness() || !is_on(plan, "announce_panics") ||
@@ -194,6 +206,7 @@ void complete_plan(Plan& plan, const ReachWitness& reach) {
     if (leads && plan.is_for_one_node) ask_nodes_to_invite(plan);
     if (leads && lacks_witness(plan)) ask_witness(plan, reach);
     ask_missing_bmcs(plan);
+    if (leads && plan.is_first_setup()) ask_storage_detour(plan);
     if (!leads) plan.messages.clear();
     if (leads && plan.is_first_setup() && plan.messages.empty() &&
         plan.state.notify_targets.empty())

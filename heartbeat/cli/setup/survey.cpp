@@ -84,10 +84,12 @@ void add_panic_obstacles(Facts& facts) {
             of_host.value_or(netconsole::interface_obstacle(network.device, host).value_or(""));
 }
 
-void add_ceph_monitor(Facts& facts) {
-    if (!facts.features.contains("ceph") || facts.features.at("ceph")) return;
+void add_ceph_daemons(Facts& facts) {
+    if (!facts.features.contains("ceph")) return;
     const auto cluster = ceph::ask_cluster({}, std::chrono::seconds(10));
     if (!cluster) return;
+    facts.ceph_addresses = cluster->servers;
+    if (facts.features.at("ceph")) return;
     const auto is_own = [&](const std::string& address) { return cluster->own.contains(address); };
     for (const auto& [name, addresses] : cluster->daemons) {
         if (name.starts_with("mon.") && std::ranges::any_of(addresses, is_own))
@@ -136,6 +138,7 @@ void add_membership(const Session& session, const ClusterState& state, const net
 void add_networks(const Hardware& hardware, const std::vector<config::LocalAddress>& local,
                   Facts& facts) {
     for (const config::LocalAddress& one : local) facts.addresses.push_back(one.address);
+    facts.guest_addresses = guest_addresses(hardware.network);
     for (const PathProposal& path : propose_paths(hardware)) {
         if (path.address.starts_with("slot-")) continue;
         const netmon::Link* link = hardware.network.link(path.device);
@@ -177,7 +180,7 @@ std::string survey_text(const Session& session) {
     const std::string written = long_text_of(reply, "backup");
     const auto backup = wire::decode_backup(written);
     if (backup) add_membership(session, backup->state, hardware.network, facts);
-    add_ceph_monitor(facts);
+    add_ceph_daemons(facts);
     return encode_facts(facts, backup ? written : "");
 }
 

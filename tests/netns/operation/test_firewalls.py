@@ -48,11 +48,25 @@ def begin(lab: Lab) -> None:
     lab.must("n2", "bash", "-c", SEND, address(lab, "n1"))
 
 
-def hears(lab: Lab) -> bool:
-    return lab.run("n1", "/usr/bin/python3", "-c", LISTEN).code == 0
+def hears(lab: Lab, port: int = 7742) -> bool:
+    return lab.run("n1", "/usr/bin/python3", "-c", LISTEN.replace("7742", str(port))).code == 0
 
 
-def expect_opened_when_asked(lab: Lab, reload: str, listing: str) -> None:
+def expect_detours_to_pass(lab: Lab, *bound_to_eth0: str) -> None:
+    """n2 sends to n1's address on lan-a, by way of lan-b."""
+    lab.must("n1", *bound_to_eth0)
+    own, other = address(lab, "n1"), address(lab, "n1", 1)
+    lab.must("n2", "ip", "route", "add", own, "via", other, "src", address(lab, "n2"))
+    lab.must("n2", "bash", "-c", SEND.replace("7742", "3300"), own)
+    expect(not hears(lab, 3300), "the rule is bound to its interface")
+    for is_first in (True, False):
+        said = wizard(lab, "n1", f"{OPEN}\ndetours = true")
+        expect(("for detours" in said) == is_first, f"it adds the rules once: {said}")
+    eventually(lambda: hears(lab, 3300), "the detour passes")
+    lab.must("n2", "ip", "route", "del", own)
+
+
+def expect_opened_when_asked(lab: Lab, reload: str, listing: str, bound_rule: str) -> None:
     begin(lab)
     expect("need these rules" in wizard(lab, "n1", "") and not hears(lab), "unasked, it stays shut")
     wizard(lab, "n1", OPEN)
@@ -60,20 +74,23 @@ def expect_opened_when_asked(lab: Lab, reload: str, listing: str) -> None:
     lab.must("n1", *reload.split())
     expect("16514" in lab.must("n1", *listing.split()).out, "migrations pass too")
     expect("need these rules" not in wizard(lab, "n1", OPEN), "the rules have been stored")
+    expect_detours_to_pass(lab, *bound_rule.split())
     lab.join("n1", "n2")
 
 
 @needs(nodes=2, vms=1, members="nobody", bound=600, slow=True)
 def test_ufw(lab: Lab) -> None:
     lab.must("n1", "sh", "-ec", INSTALL + START_UFW, unpacked("ufw"))
-    expect_opened_when_asked(lab, "ufw reload", "ufw status")
+    expect_opened_when_asked(lab, "ufw reload", "ufw status",
+                             "ufw allow in on eth0 to any port 3300 proto udp")
 
 
 @needs(nodes=2, vms=1, members="nobody", bound=900, slow=True)
 def test_firewalld(lab: Lab) -> None:
     lab.must("n1", "sh", "-ec", INSTALL + START_FIREWALLD, unpacked("firewalld"))
     eventually(lambda: lab.run("n1", "firewall-cmd", "--state").code == 0, "firewalld runs", 60)
-    expect_opened_when_asked(lab, "firewall-cmd --reload", "firewall-cmd --zone=dmz --list-all")
+    expect_opened_when_asked(lab, "firewall-cmd --reload", "firewall-cmd --zone=dmz --list-all",
+                             "firewall-cmd --zone=dmz --add-port=3300/udp")
 
 
 @needs(nodes=2, vms=1, members="nobody", bound=600)

@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+from pathlib import Path
+
 import proxmox
 from check import await_all, expect, needs, stays
 from lab_steps.output import await_words, said
-from lab_steps.setup import scripted
+from lab_steps.setup import address, scripted
 from laboratory import Lab
 from netconsole import READY, broadcaster
 
@@ -18,6 +20,24 @@ def announce(lab: Lab) -> None:
     lab.must("n1", "pve-firewall", "restart")
     with broadcaster(lab.record(), "n2") as send:
         send([READY])
+
+
+def expect_ssh_and_detours(lab: Lab, rules: Path) -> None:
+    def settings_after(answers: str) -> str:
+        done = scripted(lab, "n1", f"{ANSWERS}firewall = true\n{answers}\n")
+        expect(done.code == 0, f"{done}")
+        return lab.must("n1", "inquest", "config", "show").out
+
+    source = f"IN ACCEPT -source {address(lab, 'n2', 1)}"
+    expect(f"{source} -p tcp -dport 22 " in rules.read_text(), "migrations may take lan-b")
+    rules.write_text(rules.read_text() + "IN ACCEPT -i eth1 -p tcp -dport 3300\n")
+    copy = f"{source} -p tcp -dport 3300 "
+    expect("detour_over" not in settings_after(""), "a missing key turns nothing on")
+    expect(copy not in rules.read_text(), "without detours a rule stays on its interface")
+    for answers in ("detours = true", ""):
+        expect('detour_over = ["lan-a", "lan-b"]' in settings_after(answers), "both stand in")
+        expect(rules.read_text().count(copy) == 1, f"one copy: {rules.read_text()}")
+    expect("detour_over" not in settings_after("detours = false"), "a no turns them off")
 
 
 @needs(nodes=2, vms=1, proxmox=True, members="ledger")
@@ -36,6 +56,7 @@ def test_the_wizard_opens_the_firewall_and_doctor_names_a_stranger(lab: Lab) -> 
         expect(done.code == 0 and ("IN ACCEPT" in done.out) == is_first, f"it asks once: {done}")
     announce(lab)
     await_words(lab, "n1", DOCTOR, HEARS)
+    expect_ssh_and_detours(lab, rules)
 
     expect("Proxmox nodes" not in said(lab, "n1", DOCTOR), "all nodes have Inquest")
     nodes = proxmox.store(lab.name) / "corosync.conf"

@@ -15,7 +15,7 @@ namespace inquest::cli::setup {
 using Names = std::vector<std::string>;
 
 /// Raise it when the facts or the parts change.
-inline constexpr int survey_format = 2;
+inline constexpr int survey_format = 3;
 
 /// A PathProposal with its subnet.
 struct Network {
@@ -65,6 +65,8 @@ struct Facts {
     bool has_migration_network = false;
     bool can_notify_proxmox = false;
     bool has_firewall_rules = false;
+    std::set<std::string> guest_addresses{};  ///< its own, on networks that guests share
+    std::set<std::string> ceph_addresses{};   ///< of all monitors and OSDs
     // These come from its inquestd.
     std::set<std::string> heard{};
     std::set<std::string> bad_disks{};  ///< the peers whose state disk fails

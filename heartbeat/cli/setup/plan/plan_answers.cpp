@@ -1,6 +1,7 @@
 #include "heartbeat/cli/setup/plan/plan_answers.hpp"
 
 #include "heartbeat/cli/setup/plan/plan_options.hpp"
+#include "heartbeat/cli/setup/plan/plan_paths.hpp"
 #include "heartbeat/cli/text/reply.hpp"
 #include "heartbeat/core/cluster/fence_planning.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
@@ -39,6 +40,14 @@ void add_watchdog_answers(const Plan& plan, const PlannedNode& node, Keys& answe
         answers["plan.self_level"] = "yes";
 }
 
+/// One node may not see what another has on a network, so the plan names the paths.
+void add_detour_answers(const Plan& plan, Keys& answers) {
+    const StandIns found = planned_stand_ins(plan);
+    if (answers.contains("detours")) answers["plan.detours"] = list_answer(found.plain);
+    if (answers.contains("detour_storage"))
+        answers["plan.detour_storage"] = list_answer(found.exposing);
+}
+
 }  // namespace
 
 Keys answers_of(const Plan& plan, const PlannedNode& node) {
@@ -50,6 +59,7 @@ Keys answers_of(const Plan& plan, const PlannedNode& node) {
     for (const auto& [path, device] : node.disks) answers["disk." + path] = device;
     answers.insert(plan.answers.begin(), plan.answers.end());
     add_watchdog_answers(plan, node, answers);
+    add_detour_answers(plan, answers);
     answers.merge(firewall_answers(plan));
     // An administrator may disarm the cluster while the plan is on the screen.
     answers["arm"] = yes_or_no(plan.state.armed == Armed::no && ends_armed(plan));

@@ -69,7 +69,8 @@ bool members_have_rules(const Plan& plan) {
 }
 
 bool needs_port(const std::string& option) {
-    return option == "proxmox_page" || option == "announce_panics" || option == "live_migration";
+    return option == "proxmox_page" || option == "announce_panics" || option == "live_migration" ||
+           option == "detours" || option == "detour_storage";
 }
 
 bool has_all_rules(const Plan& plan) {
@@ -81,6 +82,8 @@ bool has_all_rules(const Plan& plan) {
 
 Names firewall_phrases(const Plan& plan) {
     std::string ports = fmt::format("UDP {}", fmt::join(planned_udp_ports(plan), ","));
+    if (std::ranges::count(firewalls(plan), proxmox_firewall_name) > 0)
+        ports += fmt::format(", TCP {}", firewall_ssh_port);
     if (is_on(plan, "live_migration")) ports += fmt::format(", TCP {}", firewall_migration_port);
     if (is_on(plan, "proxmox_page")) ports += fmt::format(", TCP {}", config::proxmox_page_port);
     Names phrases{"unchanged", "the nodes need " + ports};

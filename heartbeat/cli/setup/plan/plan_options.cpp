@@ -25,6 +25,7 @@ class OptionList {
         if (plan.is_for_witness()) return;
         add_watchdogs();
         add_recovery();
+        add_detours();
         add_timing();
         add_guests();
     }
@@ -176,6 +177,30 @@ class OptionList {
             !any_node(&Facts::has_migration_network))
             add_policy({"migrate_over_rdma", Topic::guests, "migrate over RDMA",
                         "Live migrations take the InfiniBand or RoCE path while it works."});
+    }
+
+    void add_detours() {
+        const StandIns found = planned_stand_ins(plan_);
+        const Names before = recovery_policy(plan_.state).detour_over;
+        const auto were_on = [&](const Names& paths) {
+            return std::ranges::find_first_of(paths, before) != paths.end();
+        };
+        if (!found.plain.empty())
+            add_policy({"detours", Topic::recovery, "take detours over " + listing(found.plain),
+                        "When a network fails, the nodes route their traffic to each other over "
+                        "another one. See docs/reference/detours.md.",
+                        were_on(found.plain)});
+        if (found.exposing.empty()) return;
+        const std::string shared = listing(found.exposing);
+        add_policy({.key = "detour_storage",
+                    .topic = Topic::recovery,
+                    .label = "detour storage traffic (NOT encrypted) over " + shared,
+                    .explanation = "If the storage network fails, a detour over " + shared +
+                                   " keeps the guests' disks working. Without it they stall. But "
+                                   "guests share that network, and storage traffic is not "
+                                   "encrypted.",
+                    .was_on = were_on(found.exposing),
+                    .has_own_row = true});
     }
 
     void add_timing() {

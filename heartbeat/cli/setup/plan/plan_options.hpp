@@ -14,6 +14,7 @@ struct Option {
     bool is_on = false;
     bool is_fixed = false;  ///< it is on, and setup cannot take it back
     Names left_out{};       ///< members that lack it, and stay so
+    bool has_own_row = false;
 };
 
 std::vector<Option> options_of(const Plan& plan);

@@ -197,6 +197,15 @@ ClusterState wired_state(const Plan& plan) {
     return state;
 }
 
+StandIns planned_stand_ins(const Plan& plan) {
+    AddressUses uses;
+    for (const PlannedNode& node : plan.nodes) {
+        uses.storage.insert(node.facts.ceph_addresses.begin(), node.facts.ceph_addresses.end());
+        uses.guests.insert(node.facts.guest_addresses.begin(), node.facts.guest_addresses.end());
+    }
+    return stand_ins(wired_state(plan), uses);
+}
+
 std::size_t member_count(const Plan& plan) { return wired_state(plan).members.size(); }
 
 std::string panic_obstacle(const Plan& plan, const PlannedNode& node) {

@@ -1,6 +1,7 @@
 // Finds the networks that the nodes share, and each new node's address on them. Pure.
 #pragma once
 
+#include "heartbeat/cli/commands/stand_ins.hpp"
 #include "heartbeat/cli/setup/plan/plan.hpp"
 #include "heartbeat/cli/setup/steps/path_proposals.hpp"
 
@@ -31,6 +32,8 @@ void share_one_switch(Plan& plan);
 
 /// The cluster's state with the plan's members, paths and addresses.
 ClusterState wired_state(const Plan& plan);
+
+StandIns planned_stand_ins(const Plan& plan);
 
 /// How many members the cluster will have, with witnesses.
 std::size_t member_count(const Plan& plan);

@@ -45,9 +45,12 @@ std::string titled(std::string title, const Rows& rows) {
 
 std::string topic_text(const Plan& plan, Topic topic, const char* title, Rows rows) {
     Names on, off;
+    Rows own_rows;
     for (const Option& option : options_of(plan)) {
         if (option.topic != topic) continue;
-        (option.is_on ? on : off)
+        (option.has_own_row ? own_rows.emplace_back()
+         : option.is_on     ? on
+                            : off)
             .push_back(
                 (option.is_on ? "" : "do not ") + option.label +
                 (option.left_out.empty() ? "" : " (not on " + join(option.left_out, ", ") + ")"));
@@ -58,6 +61,7 @@ std::string topic_text(const Plan& plan, Topic topic, const char* title, Rows ro
         rows.back().insert(rows.back().end(), on.begin(), on.end());
     else
         rows.push_back(on);
+    rows.insert(rows.end(), own_rows.begin(), own_rows.end());
     return titled(fmt::format("{:2} {}", static_cast<int>(topic), title), rows);
 }
 

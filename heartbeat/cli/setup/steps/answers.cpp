@@ -125,6 +125,8 @@ constexpr Key keys[] = {
     {"migrate_network", yes_or_no},
     {"recover_network", yes_or_no},
     {"mend_bonds", yes_or_no},
+    {"detours", yes_or_no},
+    {"detour_storage", yes_or_no},
     {"migrate_over_rdma", yes_or_no},
     {"long_lease", yes_or_no},
     {"short_lease", yes_or_no},

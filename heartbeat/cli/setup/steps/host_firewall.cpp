@@ -10,6 +10,8 @@
 #include <bit>
 #include <chrono>
 #include <climits>
+#include <iomanip>
+#include <sstream>
 
 namespace inquest::cli::setup {
 namespace {
@@ -104,6 +106,32 @@ std::vector<FirewallWords> firewalld_commands(const PortOpening& opening) {
     return commands;
 }
 
+/// A zone takes its sources on every interface.
+std::vector<FirewallWords> firewalld_detour_commands(const PortOpening& opening,
+                                                     const std::set<std::string>& interfaces) {
+    const std::string zone = firewalld_zone(opening);
+    const auto has_that_zone = [&](const std::string& interface) {
+        return firewalld_zone({.source = opening.source, .interface = interface}) == zone;
+    };
+    if (std::ranges::all_of(interfaces, has_that_zone)) return {};
+    const std::string source = "--add-source=" + opening.source;
+    return {FirewallWords{"firewall-cmd", "--permanent", "--zone=" + zone, source},
+            FirewallWords{"firewall-cmd", "--zone=" + zone, source}};
+}
+
+/// Each rule's words, without its comment.
+std::vector<FirewallWords> ufw_rules(const std::string& added) {
+    std::vector<FirewallWords> rules;
+    std::istringstream lines(added);
+    for (std::string one; std::getline(lines, one);) {
+        FirewallWords& words = rules.emplace_back();
+        std::istringstream rest(one);
+        for (std::string word; rest >> std::quoted(word, '\'') && word != "comment";)
+            words.push_back(word);
+    }
+    return rules;
+}
+
 }  // namespace
 
 std::string host_firewall() {
@@ -128,6 +156,33 @@ std::string nftables_rule(const PortOpening& opening) {
 std::vector<std::vector<std::string>> opening_commands(const std::string& firewall,
                                                        const PortOpening& opening) {
     return firewall == "ufw" ? ufw_commands(opening) : firewalld_commands(opening);
+}
+
+std::vector<std::vector<std::string>> detour_commands(const std::string& firewall,
+                                                      const PortOpening& opening,
+                                                      const std::set<std::string>& interfaces) {
+    return firewall == "ufw"
+               ? ufw_detour_commands(firewall_answer({"ufw", "show", "added"}), opening)
+               : firewalld_detour_commands(opening, interfaces);
+}
+
+std::vector<std::vector<std::string>> ufw_detour_commands(const std::string& added,
+                                                          const PortOpening& opening) {
+    const FirewallWords bound{"ufw", "allow", "in", "on", opening.interface};
+    const std::vector<FirewallWords> rules = ufw_rules(added);
+    std::vector<FirewallWords> commands;
+    for (const FirewallWords& rule : rules) {
+        const auto [unmatched, rest] = std::ranges::mismatch(bound, rule);
+        if (unmatched != bound.end()) continue;
+        FirewallWords words{"ufw", "allow"};
+        if (std::ranges::count(rule, "from") == 0)
+            words.insert(words.end(), {"from", opening.source});
+        words.insert(words.end(), rest, rule.end());
+        if (std::ranges::count(rules, words) > 0) continue;
+        words.insert(words.end(), {"comment", "Inquest"});
+        commands.push_back(std::move(words));
+    }
+    return commands;
 }
 
 }  // namespace inquest::cli::setup

@@ -218,6 +218,25 @@ std::vector<PathProposal> propose_paths(const Hardware& hardware) {
     return proposer.all;
 }
 
+std::set<std::string> guest_addresses(const netmon::Table& table) {
+    std::set<const Link*> shared;
+    for (const auto& [index, link] : table.links()) {
+        if (link.kind != "bridge" && link.kind != "macvtap" && !netmon::is_open_vswitch(link))
+            continue;
+        const Ports ports = ports_below(table, link);
+        shared.insert(ports.begin(), ports.end());
+    }
+    const auto is_shared = [&](const Link* port) { return shared.contains(port); };
+    std::set<std::string> addresses;
+    for (const netmon::Address& address : table.addresses()) {
+        const Link* link = table.link(address.link);
+        if (link != nullptr &&
+            (link->kind == "bridge" || std::ranges::any_of(ports_below(table, *link), is_shared)))
+            addresses.insert(address.text);
+    }
+    return addresses;
+}
+
 bool is_switched_ethernet(const PathProposal& path) {
     return !path.address.starts_with("slot-") && !path.address.starts_with("rdma:") &&
            !path.fate.starts_with("fabric-");

@@ -6,6 +6,7 @@
 #include "heartbeat/cli/setup/steps/hardware.hpp"
 #include "heartbeat/core/cluster/cluster_state.hpp"
 
+#include <set>
 #include <string>
 #include <vector>
 
@@ -26,6 +27,9 @@ struct PathProposal {
 };
 
 std::vector<PathProposal> propose_paths(const Hardware& hardware);
+
+/// The addresses of this host whose cables also carry a bridge or a macvtap, in whichever VLAN.
+std::set<std::string> guest_addresses(const netmon::Table& table);
 
 /// False for a disk, a mesh and an RDMA path, which need not pass an Ethernet switch.
 bool is_switched_ethernet(const PathProposal& path);

@@ -4,6 +4,8 @@
 #include "heartbeat/cli/client/conversation.hpp"
 #include "heartbeat/cli/setup/steps/host_firewall.hpp"
 #include "heartbeat/cli/setup/steps/node_facts.hpp"
+#include "heartbeat/cli/setup/steps/proxmox_hints.hpp"
+#include "heartbeat/cli/setup/steps/proxmox_rules.hpp"
 #include "heartbeat/cli/setup/steps/steps.hpp"
 #include "heartbeat/cli/text/reply.hpp"
 #include "heartbeat/config/here.hpp"
@@ -26,12 +28,6 @@ namespace {
 
 constexpr const char* rules_not_added = "They are not added without `firewall = true`.";
 
-struct FirewallRule {
-    std::string source;
-    std::string ports;
-    std::string protocol = "udp";
-};
-
 /// Perl's warnings may surround the one line of JSON.
 Json firewall_part(const char* path) {
     const service::ProgramOutput output =
@@ -49,14 +45,6 @@ Json firewall_part(const char* path) {
     return Json::value_t::discarded;
 }
 
-/// An empty source stands for any.
-bool is_rule_among(const Json& present, const FirewallRule& rule) {
-    return std::any_of(present.begin(), present.end(), [&](const Json& one) {
-        return (rule.source.empty() || text_of(one, "source") == rule.source) &&
-               text_of(one, "dport") == rule.ports;
-    });
-}
-
 /// Its name for the plan; empty: it is off. It counts as on where pvesh does not say.
 std::string proxmox_firewall() {
     std::error_code ignored;
@@ -65,7 +53,7 @@ std::string proxmox_firewall() {
         return "";
     const Json options = firewall_part("/cluster/firewall/options");
     if (options.is_discarded()) return "Proxmox VE, whose pvesh fails";
-    return number_of(options, "enable").value_or(0) != 0 ? "Proxmox VE" : "";
+    return number_of(options, "enable").value_or(0) != 0 ? proxmox_firewall_name : "";
 }
 
 std::set<std::uint16_t> udp_ports_on(const Session& session, const config::HostConfig& host,
@@ -80,16 +68,67 @@ bool adds_own_rules(const AgreedMember* member) {
            member->join_state == AgreedMember::JoinState::invited;
 }
 
-/// Each address of a member gets its own rule, so a node that joins only adds rules.
+/// The firewall's step comes before that of the policy.
+bool expects_detours(const Session& session, const config::HostConfig& host) {
+    const auto& policy = host.cluster.recovery;
+    return (policy ? !policy->detour_over.empty() : session.assumes("detours")) ||
+           session.says_yes("detours") || session.says_yes("detour_storage");
+}
+
+/// Those of the datacenter and of this host. The rules of a group get its interface.
+Json rules_in_force() {
+    Json all = Json::array();
+    for (const std::string& place : {std::string("/cluster"), "/nodes/" + proxmox_cluster().self}) {
+        for (const Json& rule : firewall_part((place + "/firewall/rules").c_str())) {
+            all.push_back(rule);
+            if (text_of(rule, "type") != "group" || text_of(rule, "iface").empty() ||
+                number_of(rule, "enable").value_or(0) == 0)
+                continue;
+            const std::string group = "/cluster/firewall/groups/" + text_of(rule, "action");
+            for (const Json& inner : firewall_part(group.c_str())) {
+                if (inner.is_object()) all.emplace_back(inner)["iface"] = text_of(rule, "iface");
+            }
+        }
+    }
+    return all;
+}
+
+/// Without an interface if the address is not on this host at the moment.
+config::LocalAddress local_end(const config::Endpoint& end) {
+    const auto here = config::addresses_here().value_or(std::vector<config::LocalAddress>{});
+    const auto found = std::ranges::find(here, end.address.text, &config::LocalAddress::address);
+    return found == here.end() ? config::LocalAddress{"", end.address.text} : *found;
+}
+
+std::string own_interface(const config::HostConfig& host, PathId path) {
+    for (const config::Endpoint& end : host.endpoints) {
+        if (end.member == host.self && end.path == path) return local_end(end).interface;
+    }
+    return "";
+}
+
+/// Each address of a member gets its own rules, so a node that joins only adds rules.
 std::vector<FirewallRule> member_firewall_rules(const Session& session) {
     const config::HostConfig host = session.host();
     const ClusterState state = agreed_state(session.command).value_or(ClusterState{});
+    const auto excluded = host.cluster.recovery.value_or(RecoveryPolicy{}).migration_exclude;
+    const Json present = expects_detours(session, host) ? rules_in_force() : Json::array();
     std::vector<FirewallRule> rules;
+    const auto add = [&](const FirewallRule& rule) {
+        if (std::ranges::count(rules, rule) == 0) rules.push_back(rule);
+    };
     for (const config::Endpoint& endpoint : host.endpoints) {
         if (!config::is_ip(endpoint.address)) continue;
         if (endpoint.member != host.self && adds_own_rules(state.member(endpoint.member))) continue;
-        const auto ports = udp_ports_on(session, host, endpoint.path);
-        rules.push_back({endpoint.address.text, fmt::format("{}", fmt::join(ports, ","))});
+        const std::string& source = endpoint.address.text;
+        add({source,
+             fmt::format("{}", fmt::join(udp_ports_on(session, host, endpoint.path), ","))});
+        if (host.member(endpoint.member).role == Role::witness) continue;
+        // Proxmox admits ssh, and so migrations, only from its main network.
+        if (std::ranges::count(excluded, host.cluster.paths.at(endpoint.path.value).name) == 0)
+            add({source, std::to_string(firewall_ssh_port), "tcp"});
+        std::ranges::for_each(unbound_rules(present, own_interface(host, endpoint.path), source),
+                              add);
     }
     return rules;
 }
@@ -119,15 +158,10 @@ void add_missing_rules(const Session& session, std::vector<FirewallRule> rules,
         fmt::format("The firewall of Proxmox VE is on. By default it drops {}. These rules for the "
                     "datacenter let them pass:",
                     dropped));
-    for (const FirewallRule& rule : rules)
-        tell(fmt::format("IN ACCEPT -source {} -p {} -dport {}", rule.source, rule.protocol,
-                         rule.ports));
+    for (const FirewallRule& rule : rules) tell(rule_text(rule));
     if (!session.says_yes("firewall")) return tell(rules_not_added);
     for (const FirewallRule& rule : rules) {
-        if (!service::succeeds({"pvesh", "create", "/cluster/firewall/rules", "--type", "in",
-                                "--action", "ACCEPT", "--proto", rule.protocol, "--source",
-                                rule.source, "--dport", rule.ports, "--enable", "1", "--comment",
-                                "Inquest"}))
+        if (!service::succeeds(rule_command(rule)))
             return tell("warning: pvesh has failed; add the rules under Datacenter > Firewall.");
     }
 }
@@ -145,15 +179,12 @@ std::set<std::string> path_sources(const config::HostConfig& host, PathId path,
 
 std::vector<PortOpening> host_openings(const Session& session) {
     const config::HostConfig host = session.host();
-    const auto here = config::addresses_here().value_or(std::vector<config::LocalAddress>{});
     const bool migrates =
         config::has_managed_tls(session.command.etc) || session.says_yes("live_migration");
     std::vector<PortOpening> openings;
     for (const config::Endpoint& end : host.endpoints) {
         if (end.member != host.self || !is_ip(host.cluster.paths.at(end.path.value).kind)) continue;
-        const auto found =
-            std::ranges::find(here, end.address.text, &config::LocalAddress::address);
-        const auto own = found == here.end() ? config::LocalAddress{"", end.address.text} : *found;
+        const config::LocalAddress own = local_end(end);
         for (const std::string& source : path_sources(host, end.path, own)) {
             openings.push_back(
                 {source, "udp", udp_ports_on(session, host, end.path), own.interface});
@@ -164,11 +195,28 @@ std::vector<PortOpening> host_openings(const Session& session) {
     return openings;
 }
 
+std::vector<std::vector<std::string>> host_detour_commands(const Session& session,
+                                                           const std::string& firewall) {
+    std::vector<std::vector<std::string>> commands;
+    if (!expects_detours(session, session.host())) return commands;
+    const std::vector<PortOpening> openings = host_openings(session);
+    std::set<std::string> interfaces;
+    for (const PortOpening& opening : openings) interfaces.insert(opening.interface);
+    for (const PortOpening& opening : openings) {
+        for (const auto& words : detour_commands(firewall, opening, interfaces)) {
+            if (std::ranges::count(commands, words) == 0) commands.push_back(words);
+        }
+    }
+    return commands;
+}
+
 void show_nftables_rules(const Session& session) {
     heading("Firewall");
     tell(std::string("nftables filters this node's ports. ") + nftables_advice);
     for (const PortOpening& opening : host_openings(session))
         print("  " + nftables_rule(opening) + "\n");
+    if (expects_detours(session, session.host()))
+        tell("For detours, your rules for the other nodes must name addresses, not interfaces.");
 }
 
 void add_host_rules(const Session& session, const std::string& firewall) {
@@ -180,6 +228,10 @@ void add_host_rules(const Session& session, const std::string& firewall) {
         commands.insert(commands.end(), needed.begin(), needed.end());
         shown += fmt::format("  allow {} {} from {}\n", opening.protocol,
                              fmt::join(opening.ports, ","), opening.source);
+    }
+    for (const auto& words : host_detour_commands(session, firewall)) {
+        commands.push_back(words);
+        shown += fmt::format("  for detours: {}\n", fmt::join(words, " "));
     }
     if (commands.empty()) return;
     heading("Firewall");
@@ -199,10 +251,11 @@ std::string active_firewall() {
 
 bool has_firewall_rules(const Session& session, const std::string& firewall) {
     if (firewall == "ufw" || firewall == "firewalld")
-        return std::ranges::all_of(host_openings(session), [&](const PortOpening& opening) {
-            return opening_commands(firewall, opening).empty();
-        });
-    if (firewall != "Proxmox VE") return false;
+        return host_detour_commands(session, firewall).empty() &&
+               std::ranges::all_of(host_openings(session), [&](const PortOpening& opening) {
+                   return opening_commands(firewall, opening).empty();
+               });
+    if (firewall != proxmox_firewall_name) return false;
     std::vector<FirewallRule> rules = member_firewall_rules(session);
     if (const auto page = config::proxmox_page(session.command.etc).endpoint)
         rules.push_back({"", std::to_string(page->port), "tcp"});
@@ -215,8 +268,9 @@ bool has_firewall_rules(const Session& session, const std::string& firewall) {
 void open_firewall(const Session& session) {
     if (session.says_yes("plan.keeps_firewall")) return;
     if (!proxmox_firewall().empty())
-        return add_missing_rules(session, member_firewall_rules(session),
-                                 "panic messages and some heartbeats");
+        return add_missing_rules(
+            session, member_firewall_rules(session),
+            "panic messages, some heartbeats, and ssh outside its main network");
     const std::string firewall = host_firewall();
     if (firewall == plain_nftables) return show_nftables_rules(session);
     if (!firewall.empty()) add_host_rules(session, firewall);

@@ -120,8 +120,8 @@ TEST_CASE("a chassis with active-backup bonds gets a path on each leg") {
     CHECK(plan.nodes[3].bmc ==
           Keys{{"bmc.address", "203.0.113.4"}, {"bmc.user", "ADMIN"}, {"bmc.password", "four"}});
     const auto read = parse_answers("-", answers_text(answers_of(plan, plan.nodes[3]))).value();
-    for (const char* key :
-         {"arm", "ceph", "mend_bonds", "migrate_over_rdma", "forbid_sleep", "plan.self_level"})
+    for (const char* key : {"arm", "ceph", "mend_bonds", "detours", "migrate_over_rdma",
+                            "forbid_sleep", "plan.self_level"})
         CHECK(read.at(key).text == "yes");
     CHECK(read.at("watchdog").text == "iTCO_wdt");
     CHECK_FALSE(read.contains("long_lease"));
@@ -134,6 +134,26 @@ TEST_CASE("a plan promises no mending for LACP, or beside the kernel's ARP monit
     CHECK(ends_armed(plan));
     CHECK_FALSE(is_on(plan, "mend_bonds"));
     CHECK_FALSE(is_on(accepted(surveyed({.miimon = 0, .arp_interval = 200})), "mend_bonds"));
+}
+
+TEST_CASE("Ceph on InfiniBand takes a detour past the guests only after a yes of its own") {
+    std::vector<Facts> nodes = surveyed({.active = 2});
+    CHECK(nodes[0].guest_addresses.contains("192.0.2.1"));
+    CHECK_FALSE(nodes[0].guest_addresses.contains("198.51.100.1"));
+    nodes[0].ceph_addresses = {"198.51.100.1", "198.51.100.2"};
+    const std::string row = "detour storage traffic (NOT encrypted) over lan-a\n";
+
+    const Plan declined = accepted(nodes, "\n");
+    CHECK(plan_text(declined).find("  do not " + row) != std::string::npos);
+    Keys answers = answers_of(declined, declined.nodes[1]);
+    CHECK(answers.at("plan.detours") == "ib-a");
+    CHECK_FALSE(answers.contains("detour_storage"));
+
+    const Plan agreed = accepted(nodes, "yes\n");
+    CHECK(plan_text(agreed).find("  " + row) != std::string::npos);
+    answers = answers_of(agreed, agreed.nodes[1]);
+    CHECK(answers.at("detour_storage") == "yes");
+    CHECK(answers.at("plan.detour_storage") == "lan-a");
 }
 
 TEST_CASE("a plan says that it leaves InfiniBand out") {
