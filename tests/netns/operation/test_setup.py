@@ -144,6 +144,7 @@ def test_the_files_that_the_example_gives(lab: Lab) -> None:
         (agreed["node"][2]["address"], {"lan-a": "192.0.2.3", "lan-b": "198.51.100.3"}),
         ([agreed["recovery"][key] for key in ("on_storage_loss", "on_network_loss", "power_on")],
          ["recover", "recover", True]),
+        (agreed["recovery"]["detour_over"], ["lan-a", "lan-b"]),
         (lab.must("n1", "cat", "/etc/inquest/fence/bmc").out, f"password={PASSWORD}\n"),
         (status(lab, "n1")["armed"], False),
     ):

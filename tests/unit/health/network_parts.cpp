@@ -268,6 +268,7 @@ TEST_CASE("health: each node names the broken part, and the detour that only two
 
     view.status.matrix.path_faults->clear();
     view.findings.peers.clear();
+    view.paths.paths[0].local.good = true;
     const api::Health repaired = view.after().list;
     CHECK(repaired.findings.empty());
     CHECK(codes_of(repaired.advice) == "path-detoured");
