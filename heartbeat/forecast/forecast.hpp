@@ -86,6 +86,9 @@ struct VmInput {
     std::optional<Duration> lock_wait{};
     std::string restart_reason{};  ///< why it could not migrate live once its uplink is lost
     bool has_other_card = false;   ///< one lost uplink does not prove that nobody reaches it
+    /// The card or link, and the disk, whose loss nothing would notice. Empty: there is none.
+    std::string unwatched_uplink{};
+    std::string unwatched_disk{};
 };
 
 /// What the ledger does not hold. A node or a VM without an element has the defaults above, and a

@@ -19,10 +19,22 @@ constexpr Duration ceph_osd_stall = std::chrono::seconds(26);
 /// Takes the position of a VM in the model.
 using HasAction = std::function<bool(std::size_t)>;
 
+/// What a fault takes from a VM.
+struct Part {
+    const char* name;
+    std::string VmInput::*unwatched;
+};
+constexpr Part storage_part{"storage", &VmInput::unwatched_disk};
+constexpr Part uplink_part{"uplink", &VmInput::unwatched_uplink};
+
 /// Empty: each VM that has the action would move.
-std::string why_no_move(const NodeModel& model, const HasAction& has_action) {
+std::string why_no_move(const NodeModel& model, const HasAction& has_action, const Part& lost) {
     if (model.state.armed == Armed::no) return "the cluster is not armed";
     if (model.is_exempt) return "maintenance mode keeps its VMs";
+    const std::string unwatched = vm_names(model, [&](std::size_t vm) {
+        return has_action(vm) && !(model.vms[vm].*lost.unwatched).empty();
+    });
+    if (!unwatched.empty()) return fmt::format("the {} of {} is not watched", lost.name, unwatched);
     const std::string vms =
         vm_names(model, [&](std::size_t vm) { return has_action(vm) && !model.vms[vm].has_room; });
     return vms.empty() ? "" : "no other node can take " + vms;
@@ -36,7 +48,8 @@ std::string exceptions(const NodeModel& model, const HasAction& has_action, cons
 }
 
 Outage after_failed_storage(const NodeModel& model, const HasAction& recovers) {
-    if (std::string why = why_no_move(model, recovers); !why.empty()) return {{}, std::move(why)};
+    if (std::string why = why_no_move(model, recovers, storage_part); !why.empty())
+        return {{}, std::move(why)};
     const Duration timeout = recovery_policy(model.state).storage_timeout;
     return {timeout + storage_noticed_within + model.order.length + start_time,
             "its VMs are powered off after " + text(timeout) + " of errors" +
@@ -46,7 +59,8 @@ Outage after_failed_storage(const NodeModel& model, const HasAction& recovers) {
 
 /// The fence takes as long as for a host that hangs.
 Outage after_hung_storage(const NodeModel& model, const HasAction& recovers) {
-    if (std::string why = why_no_move(model, recovers); !why.empty()) return {{}, std::move(why)};
+    if (std::string why = why_no_move(model, recovers, storage_part); !why.empty())
+        return {{}, std::move(why)};
     NodeModel alive = model;
     alive.state.timing.condemn_after = Duration::zero();
     if (!can_self_fence(model.node())) {
@@ -71,7 +85,8 @@ Outage after_hung_storage(const NodeModel& model, const HasAction& recovers) {
 }
 
 Outage after_lost_uplink(const NodeModel& model, const HasAction& migrates) {
-    if (std::string why = why_no_move(model, migrates); !why.empty()) return {{}, std::move(why)};
+    if (std::string why = why_no_move(model, migrates, uplink_part); !why.empty())
+        return {{}, std::move(why)};
     const std::string except = exceptions(model, migrates, ", except ", "--on-network-loss");
     Outage outage{
         uplink_noticed_within,

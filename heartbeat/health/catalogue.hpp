@@ -338,6 +338,14 @@ inline constexpr Row catalogue[] = {
      .meaning = "VMs that should stay together run on different nodes.",
      .severity = Severity::advice, .topic = "apart", .on_node = failed,
      .predicate = "runs apart from its group"},
+    {.code = "vm-uplink-unwatched",
+     .meaning = "A VM should move if it loses its uplink, but nothing would notice that.",
+     .severity = Severity::advice, .topic = "uplink-unwatched", .on_node = failed,
+     .predicate = "has an uplink that is not watched"},
+    {.code = "vm-storage-unwatched",
+     .meaning = "A VM should move if it loses its storage, but nothing would notice that.",
+     .severity = Severity::advice, .topic = "storage-unwatched", .on_node = failed,
+     .predicate = "has a storage that is not watched"},
 
     // The checks of `inquest doctor`
     {.code = "ceph-health",

@@ -145,6 +145,15 @@ void examine_disks(const Examined& vm, std::vector<wire::VmFault>& faults,
     }
 }
 
+std::string unprobed_disk_of(const std::string& xml) {
+    for (const auto& disks : {domain::disks_of(xml), domain::extra_disks_of(xml)}) {
+        for (const domain::Disk& disk : disks) {
+            if (disk.is_written() && !storage::is_probed(disk)) return disk.target;
+        }
+    }
+    return "";
+}
+
 void examine_extra_disks(const Examined& vm, std::vector<wire::VmFault>& faults,
                          std::set<std::string>& storages) {
     for (const domain::Disk& disk :
@@ -309,15 +318,23 @@ class Examiner {
 
     /// Where the VM runs, the cards count that it has now.
     std::set<wire::GuestLink> links_of(const Examined& vm) {
-        const auto xml_of = [this](const std::string& name) {
+        return guest_links_of(vm.uuid, vm.live.empty() ? vm.definition : vm.live, networks());
+    }
+
+    wire::Unwatched unwatched_of(const Examined& vm) {
+        const std::string& xml = vm.live.empty() ? vm.definition : vm.live;
+        return {vm.uuid, unwatched_card_of(xml, networks()), unprobed_disk_of(xml)};
+    }
+
+ private:
+    NetworkXml networks() {
+        return [this](const std::string& name) {
             const auto [network, is_new] = networks_.try_emplace(name);
             if (is_new) network->second = network_xml(connection_.get(), name);
             return network->second;
         };
-        return guest_links_of(vm.uuid, vm.live.empty() ? vm.definition : vm.live, xml_of);
     }
 
- private:
     Connection connection_;
     std::string qemu_conf_;
     std::map<std::string, VmUuid> uuids_;  ///< of this node's domains, by name
@@ -347,6 +364,7 @@ PreflightResult libvirt_examination(const Connection& connection, const std::vec
         examiner.examine_filters(vm, faults);
         examiner.examine_name(vm, faults);
         links.merge(examiner.links_of(vm));
+        preflight.unwatched.push_back(examiner.unwatched_of(vm));
         if (const auto kib = huge_page_kib_of(vm.definition))
             preflight.huge_pages.push_back(
                 {vm.uuid, *kib != 0 ? *kib : storage::default_huge_page_kib()});

@@ -271,6 +271,20 @@ void examine_evidence(const Survey& cluster, vmguard::Examined vm, const Assessm
     report_disks(vm, disks, preflight);
 }
 
+/// The summary names a volume only by its storage, and `host_disks` has its path. The TPM state is
+/// rarely written, and usually lies beside a disk.
+std::string unprobed_disk_of(const Assessment& vm) {
+    for (const auto* disks : {&vm.summary.disks, &vm.extra_disks}) {
+        for (const domain::Disk& disk : *disks) {
+            const domain::Disk* on_host = domain::disk_at(vm.host_disks, disk.target);
+            if (!disk.target.starts_with("tpmstate") && !storage::is_probed(disk) &&
+                (on_host == nullptr || !storage::is_probed(*on_host)))
+                return disk.target;
+        }
+    }
+    return "";
+}
+
 void examine_one(const Survey& cluster, const vmguard::Examined& examined,
                  wire::Preflight& preflight) {
     const auto add = [&](What what, const std::string& about, const std::string& remedy = "") {
@@ -291,9 +305,11 @@ void examine_one(const Survey& cluster, const vmguard::Examined& examined,
     }
     for (const std::string& device : vm.devices) add(What::host_device, device);
     const bool runs_here = !examined.live.empty();
-    for (const wire::GuestLink& link :
-         guest_links_of(examined.uuid, runs_here ? guest.settings : settings))
+    const Keys& in_use = runs_here ? guest.settings : settings;
+    for (const wire::GuestLink& link : guest_links_of(examined.uuid, in_use))
         preflight.links.push_back(link);
+    preflight.unwatched.push_back(
+        {examined.uuid, unwatched_card_of(in_use), unprobed_disk_of(runs_here ? now : vm)});
     if (const std::string disk = silent_pending_disk(cluster, now, vm); !disk.empty()) {
         add(What::unusable, "after a pending change, it needs " + disk + ", which does not answer",
             "revert the change, or check its storage on this node");

@@ -37,4 +37,12 @@ std::set<wire::GuestLink> guest_links_of(const VmUuid& vm, const Keys& settings)
     return all;
 }
 
+std::string unwatched_card_of(const Keys& settings) {
+    const bool has_links = !guest_links_of({}, settings).empty();
+    const auto found = std::ranges::find_if(settings, [&](const Keys::value_type& setting) {
+        return may_be_unlisted_card(setting) && (!has_links || setting.first.starts_with("net"));
+    });
+    return found == settings.end() ? "" : found->first;
+}
+
 }  // namespace inquest::proxmox

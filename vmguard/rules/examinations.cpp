@@ -165,6 +165,8 @@ void Examinations::take(std::uint64_t number, const PreflightResult& found, Inst
     for (const wire::LockWait& lock : found->lock_waits) lock_waits[lock.vm].push_back(lock);
     std::map<VmUuid, std::vector<wire::GuestLink>> links;
     for (const wire::GuestLink& link : found->links) links[link.vm].push_back(link);
+    std::map<VmUuid, std::vector<wire::Unwatched>> unwatched;
+    for (const wire::Unwatched& parts : found->unwatched) unwatched[parts.vm] = {parts};
     for (const VmUuid& uuid : ended.vms) {
         Record& record = records_[uuid];
         if (record.number > number) continue;
@@ -173,6 +175,7 @@ void Examinations::take(std::uint64_t number, const PreflightResult& found, Inst
         record.faults = std::move(faults[uuid]);
         record.lock_waits = std::move(lock_waits[uuid]);
         record.links = std::move(links[uuid]);
+        record.unwatched = std::move(unwatched[uuid]);
         record.page_kib = pages == found->huge_pages.end() ? 0 : pages->page_kib;
         record.number = number;
         record.began = ended.began;
@@ -273,6 +276,7 @@ wire::Preflight Examinations::preflight(const std::vector<const LocalVm*>& vms, 
         if (record.page_kib != 0) all.huge_pages.push_back({vm->uuid, record.page_kib});
         std::ranges::copy(record.lock_waits, std::back_inserter(all.lock_waits));
         std::ranges::copy(record.links, std::back_inserter(all.links));
+        std::ranges::copy(record.unwatched, std::back_inserter(all.unwatched));
         if (vm->desired->goal == wire::VmGoal::arrive && record.number != 0 &&
             record.began >= vm->desired_since)
             all.arrivals.push_back(vm->uuid);

@@ -57,6 +57,7 @@ class Examinations {
         std::vector<wire::VmFault> faults;
         std::vector<wire::LockWait> lock_waits;
         std::vector<wire::GuestLink> links;
+        std::vector<wire::Unwatched> unwatched;
         std::uint32_t page_kib = 0;
         std::uint64_t number = 0;  ///< of the examination that found them; 0: none has
         Instant began;

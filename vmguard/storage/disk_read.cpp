@@ -8,7 +8,9 @@
 #include <array>
 #include <cerrno>
 #include <fcntl.h>
+#include <linux/major.h>
 #include <sys/stat.h>
+#include <sys/sysmacros.h>
 #include <system_error>
 #include <unistd.h>
 
@@ -30,7 +32,24 @@ std::optional<int> read_one_block(const domain::Source& source, off_t offset, st
     return ::pread(fd.get(), block.data(), block.size(), offset) < 0 ? errno : 0;
 }
 
+/// A loop device ties its VM to this machine, so no probe could help it.
+bool is_replicated_device(const domain::Source& source) {
+    struct stat found {};
+    return source.path.starts_with("/dev/") && !source.path.starts_with("/dev/rbd") &&
+           ::stat(source.path.c_str(), &found) == 0 && major(found.st_rdev) != LOOP_MAJOR &&
+           identify(source).kind == domain::Identity::Kind::local_device;
+}
+
 }  // namespace
+
+bool is_probed(const domain::Disk& disk) {
+    using Named = domain::Source::Kind;
+    const bool is_volume = disk.source.kind == Named::volume;
+    const domain::Source source = is_volume ? behind_volume("/", disk.source) : disk.source;
+    if (source.protocol == "rbd" || (is_volume && source.kind == Named::none)) return true;
+    return disk.is_probed && (source.kind == Named::file || source.kind == Named::block) &&
+           source.path.starts_with('/') && !is_replicated_device(source);
+}
 
 bool is_storage_failure(int error) {
     switch (error) {

@@ -19,6 +19,10 @@ std::optional<Error> read_error(const domain::Source& source);
 /// The same for a storage probe, which reads the block at `offset` bytes.
 domain::DiskRead read_disk(const std::string& path, std::uint64_t offset = 0);
 
+/// False for a disk that the storage probes leave out: one on DRBD, a folder, and one that QEMU
+/// reaches by another protocol than RBD. A device that this node lacks counts as probed.
+bool is_probed(const domain::Disk& disk);
+
 /// False for an errno that a healthy storage gives too: a missing file, a reservation, a lock.
 bool is_storage_failure(int error);
 

@@ -22,6 +22,7 @@
 #include <algorithm>
 #include <array>
 #include <fcntl.h>
+#include <iterator>
 #include <random>
 #include <sys/file.h>
 #include <thread>
@@ -35,6 +36,7 @@ constexpr const char* hypervisor_awaited = "5s";
 /// A host that has just started its daemons reports within this time.
 constexpr const char* reports_awaited = "8s";
 constexpr const char* edit_report_lasts = "15s";
+constexpr const char* examination_awaited = "5s";
 
 std::vector<std::string> texts_of(const Json& object, const char* name) {
     std::vector<std::string> texts;
@@ -167,6 +169,31 @@ Or<Agreed> agree_on_all(const Command& command, const wire::VmGuardChange& chang
     }
 }
 
+/// Says what the VM could lose unnoticed, although its policy would recover it. The guard learns
+/// that when it first examines the VM.
+std::vector<std::string> unwatched_notes(const Command& command) {
+    Waiting patience(examination_awaited);
+    auto vms = ask<api::Vms>(command);
+    const api::Vm* vm = vms ? find_vm(*vms, command.vm.name) : nullptr;
+    if (vm == nullptr || !vm->service ||
+        (vm->service->on_network_loss == OnNetworkLoss::report &&
+         vm->service->on_storage_loss == OnStorageLoss::report))
+        return {};
+    Or<Json> found = domain(command, "", patience);
+    while (found && flag_of(*found, "there") && !flag_of(*found, "examined") &&
+           patience.goes_on("inquest-guardd to examine the VM"))
+        found = domain(command, "", patience);
+    vms = ask<api::Vms>(command);
+    vm = vms ? find_vm(*vms, command.vm.name) : nullptr;
+    if (vm == nullptr) return {};
+    std::vector<std::string> notes;
+    for (const api::VmFinding& one : vm->findings) {
+        if (one.kind == "uplink-unwatched" || one.kind == "storage-unwatched")
+            notes.push_back(vm->name + ": " + one.what + "; " + one.remedy);
+    }
+    return notes;
+}
+
 std::string advice(const VmOptions& typed, const api::Vm& vm) {
     const std::string& name = typed.name;
     std::string text = placement_warnings(vm);
@@ -275,6 +302,7 @@ wire::Exit run_vm_guard(const Command& command) {
         command, change, is_options_only ? "the options of " + name + " are not changed" : what,
         waiting);
     if (!agreed) return refused(agreed.error());
+    std::ranges::move(unwatched_notes(command), std::back_inserter(notes));
     *turn = Descriptor();
     if (known == nullptr) await_buttons_after_guard(command);
     if (known != nullptr && !is_options_only) await_end_of_edit(command);

@@ -52,25 +52,31 @@ bool is_san_storage(const std::string& storage) {
 }
 
 /// The forecast takes the other nodes to be wired like this one.
-void add_wiring(const netmon::Table& table, const wire::Preflight& preflight,
+void add_wiring(const Links& host, const wire::Preflight& preflight,
                 std::vector<forecast::VmInput>& vms) {
     using Cards = std::vector<const netmon::Link*>;
-    std::map<std::string, Cards> known;
-    const auto cards_below = [&](const std::string& name) -> const Cards& {
+    std::map<std::string, netmon::UplinkState> known;
+    const auto uplink_of = [&](const std::string& name) -> const netmon::UplinkState& {
         const auto [one, is_new] = known.try_emplace(name);
-        if (is_new) one->second = netmon::follow_uplink(table, name).cards;
+        if (is_new) one->second = host.uplink_of(name);
         return one->second;
     };
     const netmon::Link* corosync =
-        netmon::link_of(table, {{}, "", netmon::canonical(preflight.corosync_address)});
+        netmon::link_of(host.table(), {{}, "", netmon::canonical(preflight.corosync_address)});
     std::map<VmUuid, std::vector<const wire::GuestLink*>> links;
     for (const wire::GuestLink& link : preflight.links) links[link.vm].push_back(&link);
+    std::map<VmUuid, wire::Unwatched> unwatched;
+    for (const wire::Unwatched& parts : preflight.unwatched) unwatched[parts.vm] = parts;
     for (forecast::VmInput& vm : vms) {
+        vm.unwatched_uplink = unwatched[vm.vm].card;
+        vm.unwatched_disk = unwatched[vm.vm].disk;
         for (const wire::GuestLink* link : links[vm.vm]) {
-            const Cards& cards = cards_below(link->name);
-            if (!link->are_all_listed || cards != cards_below(links[vm.vm].front()->name))
+            const Cards& cards = uplink_of(link->name).cards;
+            if (vm.unwatched_uplink.empty())
+                vm.unwatched_uplink = uplink_of(link->name).opaque_link;
+            if (!link->are_all_listed || cards != uplink_of(links[vm.vm].front()->name).cards)
                 vm.has_other_card = true;
-            if (corosync != nullptr && !cards.empty() && cards == cards_below(corosync->name))
+            if (corosync != nullptr && !cards.empty() && cards == uplink_of(corosync->name).cards)
                 vm.restart_reason = "corosync's only link shares that uplink";
         }
     }
@@ -109,7 +115,7 @@ std::vector<forecast::VmInput> vm_inputs(const ReplyContext& k, const ClusterSta
                        .lock_wait = k.preflight == nullptr
                                         ? std::nullopt
                                         : guests::lock_wait_of(*k.preflight, vm.uuid)});
-    if (k.preflight != nullptr) add_wiring(k.links.table(), *k.preflight, all);
+    if (k.preflight != nullptr) add_wiring(k.links, *k.preflight, all);
     return all;
 }
 

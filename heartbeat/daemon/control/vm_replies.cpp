@@ -1,6 +1,7 @@
 #include "heartbeat/daemon/control/vm_replies.hpp"
 
 #include "heartbeat/base/files/reading.hpp"
+#include "heartbeat/base/shell_word.hpp"
 #include "heartbeat/core/cluster/service_options.hpp"
 #include "heartbeat/core/cluster/unguard_rules.hpp"
 #include "heartbeat/core/cluster/vm_options.hpp"
@@ -78,6 +79,30 @@ std::vector<api::VmFinding> findings(const guests::VmOverview& picture, const Gu
                        .alert = finding.alerts,
                        .subject = finding.subject});
     return all;
+}
+
+/// As this node is wired, and only where the VM's policy promises a remedy.
+void add_unwatched(const ClusterState& state, const GuardedVm& vm, const forecast::VmInput& input,
+                   const std::string& self, std::vector<api::VmFinding>& all) {
+    const auto remedy = [&](const char* better, const char* option) {
+        return fmt::format("{}, or accept that with `inquest vm guard {} {} report`", better,
+                           shell_word(vm.name), option);
+    };
+    if (!input.unwatched_uplink.empty() && on_network_loss(state, vm) != OnNetworkLoss::report)
+        all.push_back({.kind = "uplink-unwatched",
+                       .node = self,
+                       .what = fmt::format(
+                           "{} cannot watch the uplink of {}, so its loss would not move the VM",
+                           self, input.unwatched_uplink),
+                       .remedy = remedy("use a bridge on a card or a bond", "--on-network-loss")});
+    if (!input.unwatched_disk.empty() && on_storage_loss(state, vm) == OnStorageLoss::recover)
+        all.push_back(
+            {.kind = "storage-unwatched",
+             .node = self,
+             .what =
+                 fmt::format("no probe reads {}, so the loss of its storage would not move the VM",
+                             input.unwatched_disk),
+             .remedy = remedy("use a shared file, an RBD image or a LUN", "--on-storage-loss")});
 }
 
 /// Digest and name of each storage. The ledger has the digests; this node's guard knows the names.
@@ -376,6 +401,10 @@ std::function<api::Vms()> vms_of(const ReplyContext& k) {
         reply.vms.reserve(known.state.vms.list.size());
         for (const GuardedVm& one : known.state.vms.list)
             reply.vms.push_back(full_vm(known, seen, storage_names, one));
+        // The inputs are in the order of the state's VMs too.
+        for (std::size_t vm = 0; vm < inputs.vms.size(); ++vm)
+            add_unwatched(known.state, known.state.vms.list[vm], inputs.vms[vm], node,
+                          reply.vms[vm].findings);
         add_guest_names(reply.vms);
         return reply;
     };
@@ -401,7 +430,11 @@ std::string domain_reply(const ReplyContext& k, const wire::VmLookupResult* foun
         may_run_on = guests::possible_runners(agreement.state(), agreement.vm_hosts(),
                                               k.node.roster().id(k.node.roster().self()), *found);
     }
+    const bool is_examined =
+        k.preflight != nullptr &&
+        std::ranges::count(k.preflight->unwatched, found->uuid, &wire::Unwatched::vm) > 0;
     return dump({{"whole", true},
+                 {"examined", is_examined},
                  {"name", found->name},
                  {"there", found->uuid != VmUuid{}},
                  {"uuid", wire::uuid_text(found->uuid)},

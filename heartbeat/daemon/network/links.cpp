@@ -87,6 +87,7 @@ std::vector<netmon::Change> Links::read(Instant now) {
 
 void Links::tick(Instant now) {
     if (now >= retry_at_) callbacks_.ready();
+    ovs_.tick(table(), now);
     if (watch_.routes_may_have_changed()) survey_due_ = surveyed_at_ + survey_interval_min;
     if (surveying_ || (now < survey_due_ && !watch_.needs_survey())) return;
     surveying_ = true;

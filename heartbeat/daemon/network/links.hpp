@@ -5,13 +5,16 @@
 #include "heartbeat/config/host_config.hpp"
 #include "heartbeat/daemon/host/journal.hpp"
 #include "heartbeat/daemon/network/link_survey.hpp"
+#include "heartbeat/daemon/network/ovs_reader.hpp"
 #include "netmon/legs.hpp"
 #include "netmon/rtnetlink.hpp"
+#include "netmon/uplink.hpp"
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/posix/stream_descriptor.hpp>
 
 #include <functional>
+#include <string_view>
 #include <vector>
 
 namespace inquest::daemon {
@@ -45,6 +48,9 @@ class Links {
 
     const netmon::Table& table() const { return watch_.table(); }
     const netmon::Legs& legs() const { return legs_; }
+    netmon::UplinkState uplink_of(std::string_view link) const {
+        return netmon::follow_uplink(table(), ovs_.interfaces(), link);
+    }
     /// The link that bears the path; null: none, or it is a disk.
     const netmon::Link* link_of(PathId path) const;
     /// The path follows the route to each peer (netmon/routed.hpp).
@@ -70,6 +76,7 @@ class Links {
     Callbacks callbacks_;
     netmon::Watch watch_;
     netmon::Legs legs_;
+    OvsReader ovs_;
     boost::asio::posix::stream_descriptor readable_;
     bool surveying_ = false;
     Instant surveyed_at_{};

@@ -60,7 +60,7 @@ std::vector<UplinkMonitor::Observed> UplinkMonitor::follow_ports(const wire::Pre
     for (const wire::GuestLink& link : preflight.links) vlans[link.name].insert(link.vlan);
     std::vector<Observed> all;
     for (const auto& [name, tags] : vlans) {
-        const netmon::UplinkState found = netmon::follow_uplink(parts_.links.table(), name);
+        const netmon::UplinkState found = parts_.links.uplink_of(name);
         if (found.kind == Kind::good || found.kind == Kind::lost) had_ports_.insert(name);
         if (found.kind == Kind::opaque) had_ports_.erase(name);
         // A bridge that never had a port is meant for this host's guests alone.
@@ -176,7 +176,7 @@ std::map<netmon::LinkIndex, guests::Uplink> UplinkMonitor::judge_silent_cards(
         if (link == nullptr || parts_.links.is_routed(path)) continue;
         const auto silence = guests::own_silence(position, parts_.node.matrix(), roster, now);
         if (silence == guests::OwnSilence::none) continue;
-        const auto cards = netmon::follow_uplink(parts_.links.table(), link->name).cards;
+        const auto cards = parts_.links.uplink_of(link->name).cards;
         for (const netmon::Link* card : cards) {
             if (!used.contains(card->index) || judged.contains(card->index)) continue;
             const PortListener::Place place = listening_place(parts_.links, path, *card);

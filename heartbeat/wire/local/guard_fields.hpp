@@ -386,6 +386,12 @@ void fields(Pack& pack, typename Pack::template Of<Preflight>& preflight) {
         pack.word(link.are_all_listed, truth_values);
     });
     pack.text(preflight.corosync_address, vm_fault_bytes_max);
+    if (pack.level() < 4) return;
+    pack.list(preflight.unwatched, guarded_vms_max, [&](auto& parts) {
+        pack.fixed(parts.vm);
+        pack.text(parts.card, vm_fault_bytes_max);
+        pack.text(parts.disk, vm_fault_bytes_max);
+    });
 }
 
 template <typename Pack>

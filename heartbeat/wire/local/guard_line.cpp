@@ -95,6 +95,10 @@ Preflight fitting(Preflight preflight, std::uint8_t) {
     fit(preflight.corosync_address, vm_fault_bytes_max);
     shorten(preflight.links, reported_links_max);
     for (GuestLink& link : preflight.links) fit(link.name, link_name_bytes_max);
+    for (Unwatched& parts : preflight.unwatched) {
+        fit(parts.card, vm_fault_bytes_max);
+        fit(parts.disk, vm_fault_bytes_max);
+    }
     return preflight;
 }
 

@@ -103,6 +103,15 @@ struct GuestLink {
 inline constexpr std::size_t reported_links_max = 8192;
 inline constexpr std::size_t link_name_bytes_max = 15;
 
+/// What an examined VM could lose unnoticed. Each names the first such thing; empty: none.
+struct Unwatched {
+    VmUuid vm{};
+    std::string card{};  ///< it leads out of the host, but through no GuestLink
+    std::string disk{};  ///< the storage probes do not read it
+
+    friend auto operator<=>(const Unwatched&, const Unwatched&) = default;
+};
+
 /// What the ledger is to have of a VM that runs on this node.
 struct VmEvidence {
     VmUuid vm{};
@@ -125,6 +134,7 @@ struct Preflight {
     std::string corosync_address{};
     /// An examination hands this to the guard's rules. It is not sent to inquestd.
     std::vector<VmEvidence> evidence{};
+    std::vector<Unwatched> unwatched{};  ///< one for each VM that has been examined
 
     friend bool operator==(const Preflight&, const Preflight&) = default;
 };

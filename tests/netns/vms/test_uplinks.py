@@ -33,6 +33,25 @@ while True:
     time.sleep(0.002)
 """
 
+# Puts two patched bridges of Open vSwitch between br0 and its card, as an SDN zone does with one.
+# The datapath in user space needs no module.
+OPEN_VSWITCH = """
+ip link set uplink nomaster
+export OVS_LOGDIR=/run/openvswitch
+mkdir -p /run/openvswitch
+ovsdb-tool create /run/openvswitch/db
+ovsdb-server /run/openvswitch/db --remote=punix:/run/openvswitch/db.sock --pidfile --detach
+ovs-vswitchd --pidfile --detach
+for bridge in inner outer; do
+    ovs-vsctl add-br $bridge -- set bridge $bridge datapath_type=netdev
+done
+ovs-vsctl add-port outer uplink \\
+    -- add-port inner to-outer -- set interface to-outer type=patch options:peer=to-inner \\
+    -- add-port outer to-inner -- set interface to-inner type=patch options:peer=to-outer \\
+    -- add-port inner lan -- set interface lan type=internal
+ip link set lan master br0 up
+"""
+
 
 def drop_on_switch(lab: Lab, port: str, frames: str = "") -> None:
     """The port keeps its carrier."""
@@ -103,6 +122,35 @@ def test_an_uplink_that_all_nodes_lose_moves_nothing(lab: Lab) -> None:
     expect(not item["command"], f"`health` offers no move: {item}")
     on_switch(lab, "link set to-n2 up")
     await_live_move(lab, "n2", nonce)
+
+
+def forecast(lab: Lab, fault: str) -> dict[str, Any]:
+    node = next(one for one in ask(lab, "n1", "capacity")["forecast"] if one["node"] == "n1")
+    return next(one for one in node["service_faults"] if one["fault"] == fault)
+
+
+@needs(**CLUSTER, live_moves=True)
+def test_open_vswitch_is_followed_and_what_is_not_watched_is_named(lab: Lab) -> None:
+    def is_named() -> bool:
+        return "vm-uplink-unwatched vm1" in items_of(health(lab, "n1"))
+
+    add_guest_network(lab)
+    for node in NODES:
+        lab.must(node, "sh", "-ec", f"exec >/dev/null 2>&1\n{OPEN_VSWITCH}")
+    lab.must("n1", "ovs-vsctl", "--no-wait", "add-port", "outer", "tunnel", "--", "set",
+             "interface", "tunnel", "type=vxlan", "options:remote_ip=203.0.113.9")
+    add_card(lab, "n1", "vm1")
+    start_guarded(lab, "n1", "vm1")
+    nonce = await_boot(lab, "vm1", 1).nonce
+    expect(not is_named(), "a policy that only reports promises nothing")
+    said = lab.must("n1", "inquest", "vm", "guard", "vm1", "--on-network-loss", "migrate")
+    expect("cannot watch the uplink of tunnel" in said.err, f"`vm guard` names it: {said}")
+    expect(is_named(), "`health` names it")
+    expect(forecast(lab, "uplink-lost")["seconds"] is None, "no recovery is promised")
+    lab.must("n1", "ovs-vsctl", "del-port", "tunnel")
+    eventually(lambda: not is_named(), "without the tunnel it is watched")
+    on_switch(lab, "link set to-n1 down", "link set to-n2 down")
+    await_live_move(lab, "n3", nonce)
 
 
 @needs(**CLUSTER, live_moves=True)

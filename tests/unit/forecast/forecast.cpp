@@ -419,6 +419,18 @@ TEST_SUITE("forecast") {
         CHECK(after(ServiceFault::uplink_lost).starts_with("never"));
     }
 
+    TEST_CASE_FIXTURE(Rack, "no recovery is promised for a loss that nothing notices") {
+        state.recovery = RecoveryPolicy{.on_storage_loss = OnStorageLoss::recover,
+                                        .on_network_loss = OnNetworkLoss::migrate};
+        inputs.vms = {{.vm = state.vms.list[0].uuid, .unwatched_uplink = "vxlan5"}};
+        CHECK(after(ServiceFault::uplink_lost) == "never: the uplink of db is not watched");
+        CHECK_FALSE(after(ServiceFault::storage_fails).starts_with("never"));
+        inputs.vms = {{.vm = state.vms.list[0].uuid, .unwatched_disk = "vda"}};
+        CHECK_FALSE(after(ServiceFault::uplink_lost).starts_with("never"));
+        CHECK(after(ServiceFault::storage_fails) == "never: the storage of db is not watched");
+        CHECK(after(ServiceFault::storage_hangs) == "never: the storage of db is not watched");
+    }
+
     TEST_CASE_FIXTURE(Rack, "the order of starts lengthens a failover") {
         const VmUuid app = add_vm("app", {.after = {state.vms.list[0].uuid}, .after_delay = 20s});
         add_vm("web", {.after = {app}, .after_delay = 10s, .after_timeout = 1min});

@@ -85,6 +85,28 @@ TEST_CASE("guest links: a card that is not listed may still connect the guest") 
     CHECK_FALSE(on_proxmox("hostpci0: 01:00.1"));
 }
 
+TEST_CASE("guest links: a card that leads out through no link is not watched") {
+    const auto on_libvirt = [](const std::string& devices, const std::string& network = "") {
+        return unwatched_card_of(
+            "<domain><devices>" + devices + "</devices></domain>",
+            [&](const std::string&) { return "<network>" + network + "</network>"; });
+    };
+    const std::string bridged = "<interface type='bridge'><source bridge='br0'/></interface>";
+    const std::string lan = "<interface type='network'><source network='lan'/></interface>";
+    CHECK(on_libvirt(bridged + "<hostdev type='pci'/>") == "");
+    CHECK(on_libvirt("<hostdev type='pci'/>") != "");
+    CHECK(on_libvirt(bridged + "<interface type='hostdev'/>") == "the card of type hostdev");
+    CHECK(on_libvirt("<interface type='user'><link state='down'/></interface>") == "");
+    CHECK(on_libvirt(lan) == "");
+    CHECK(on_libvirt(lan, "<forward mode='nat'/>") == "the card on the network lan");
+    const auto on_proxmox = [](const std::string& file) {
+        return proxmox::unwatched_card_of(proxmox::parse_vm_file(file));
+    };
+    CHECK(on_proxmox("net0: virtio,bridge=vmbr0\nhostpci0: 01:00.1\n") == "");
+    CHECK(on_proxmox("net0: virtio,bridge=vmbr0\nnet1: virtio\n") == "net1");
+    CHECK(on_proxmox("hostpci0: 01:00.1\n") == "hostpci0");
+}
+
 TEST_CASE("guest links: Proxmox VE names them in the VM's file") {
     const proxmox::Keys settings = proxmox::parse_vm_file(
         "net0: virtio=02:00:00:00:00:01,bridge=vmbr0,firewall=1\n"

@@ -105,6 +105,7 @@ TEST_CASE("what the guard tells inquestd is the same on both sides") {
          DefinitionProposal{
              uuid(1), 4, 9, VmDrift::What::changing, "vda", "</>", 16, 1, {{1, 2, true}}}},
         {"all could run here", Preflight{}},
+        {"some is not watched", Preflight{.unwatched = {{uuid(1), "net1", "scsi0"}, {uuid(2)}}}},
         {"its disks lie on NFS",
          Preflight{.lock_waits = {{uuid(1), "nfs:192.0.2.9:/vms", std::chrono::seconds(90)},
                                   {uuid(2), "nfs:192.0.2.9:/old", LockWait::until_boot}}}},

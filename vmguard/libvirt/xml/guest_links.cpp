@@ -51,6 +51,10 @@ std::set<wire::GuestLink> links_of_card(const VmUuid& vm, const pugi::xml_node& 
     return all;
 }
 
+bool is_set_down(const pugi::xml_node& card) {
+    return std::string_view(card.child("link").attribute("state").value()) == "down";
+}
+
 /// A device of the host may be a network card, and so may one that QEMU's own arguments add.
 bool may_have_foreign_card(const pugi::xml_node& root) {
     for (const pugi::xml_node& argument : root.child("qemu:commandline").children("qemu:arg")) {
@@ -69,7 +73,7 @@ std::set<wire::GuestLink> guest_links_of(const VmUuid& vm, std::string_view xml,
     std::set<wire::GuestLink> found, all;
     bool are_all_listed = !may_have_foreign_card(read.root);
     for (const pugi::xml_node& card : read.root.child("devices").children("interface")) {
-        if (std::string_view(card.child("link").attribute("state").value()) == "down") continue;
+        if (is_set_down(card)) continue;
         std::set<wire::GuestLink> links = links_of_card(vm, card, network_xml);
         are_all_listed = are_all_listed && !links.empty();
         found.merge(links);
@@ -77,6 +81,22 @@ std::set<wire::GuestLink> guest_links_of(const VmUuid& vm, std::string_view xml,
     for (const wire::GuestLink& link : found)
         all.insert({vm, link.name, link.vlan, are_all_listed});
     return all;
+}
+
+std::string unwatched_card_of(std::string_view xml, const NetworkXml& network_xml) {
+    const XmlDocument read(xml);
+    const pugi::xml_node devices = read.root.child("devices");
+    for (const pugi::xml_node& card : devices.children("interface")) {
+        if (is_set_down(card) || !links_of_card({}, card, network_xml).empty()) continue;
+        const std::string type = card.attribute("type").value();
+        if (type != "network") return "the card of type " + type;
+        const std::string name = card.child("source").attribute("network").value();
+        // An isolated network has no uplink.
+        if (XmlDocument(network_xml(name)).root.child("forward"))
+            return "the card on the network " + name;
+    }
+    const bool needs_foreign_card = !devices.child("interface") && may_have_foreign_card(read.root);
+    return needs_foreign_card ? "a card that is passed through or added by arguments" : "";
 }
 
 }  // namespace inquest::vmguard

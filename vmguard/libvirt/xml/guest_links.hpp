@@ -18,4 +18,7 @@ using NetworkXml = std::function<std::string(const std::string& name)>;
 std::set<wire::GuestLink> guest_links_of(const VmUuid& vm, std::string_view xml,
                                          const NetworkXml& network_xml);
 
+/// As wire::Unwatched::card. A device of the host counts only in a domain without other cards.
+std::string unwatched_card_of(std::string_view xml, const NetworkXml& network_xml);
+
 }  // namespace inquest::vmguard
