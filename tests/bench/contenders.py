@@ -14,6 +14,7 @@ from abc import ABC, abstractmethod
 from pathlib import Path as FilePath
 
 import corosync
+import corosync_lab
 import power
 from bfdd import Bfdd, Session
 from laboratory import Lab
@@ -159,7 +160,7 @@ class Corosync(Contender):
             + "umask 077; [ -e /etc/corosync/authkey ] || "
             + "head -c 256 /dev/zero > /etc/corosync/authkey"
         )
-        text = corosync.configuration(self.plan, self._totem, self._file)
+        text = corosync_lab.configuration(self.plan, self._totem, self._file)
         self._log(node).unlink(missing_ok=True)
         self.lab.must(node, "sh", "-ec", prepare, text=text)
         script = f"{self.APART * self._apart}exec corosync -f -c {file}"
@@ -186,11 +187,11 @@ class Corosync(Contender):
         return all((views := self.views(node)) and views[-1][1] == set(nodes) for node in nodes)
 
     def alarms(self, node: str) -> list[float]:
-        return [at for at, _ in corosync.logged(self._log(node), "A processor failed")]
+        return [at for at, _ in corosync_lab.logged(self._log(node), "A processor failed")]
 
     def views(self, node: str) -> list[View]:
         views, members = [], ""
-        for at, rest in corosync.logged(self._log(node), "[QUORUM] Members["):
+        for at, rest in corosync_lab.logged(self._log(node), "[QUORUM] Members["):
             members += rest.partition(":")[2]
             # A long list goes on in the next line.
             if not members.endswith("\\"):

@@ -9,7 +9,7 @@ import signal
 import sys
 import time
 
-import corosync
+import corosync_lab
 import guarding
 import hypervisor
 import manual
@@ -71,7 +71,7 @@ def install(lab: Lab, node: str) -> None:
         mount -t tmpfs tmpfs /root
         cat > /etc/corosync/corosync.conf
         umask 077; head -c 256 /dev/zero > /etc/corosync/authkey"""
-    text = corosync.configuration(lab.record().plan, "  token: 10000\n")
+    text = corosync_lab.configuration(lab.record().plan, "  token: 10000\n")
     lab.must(node, "sh", "-ec", script, text=text)
 
 

@@ -29,6 +29,7 @@ from plan import WATCHDOGS, seconds
 from record import Record
 from shell import LabError
 from ticker import Tick, last_tick
+from ticker_memory import acknowledged_tick
 from torture_bounds import ANSWERING_TAKES
 from torture_growth import SAMPLE_EVERY, Growth
 from torture_history import (
@@ -43,7 +44,6 @@ from torture_history import (
     Settings,
     host_among,
 )
-from torture_memory import acknowledged_tick
 from torture_usage import sample_usage
 
 LOOK_EVERY = 0.4
@@ -130,6 +130,7 @@ class Observer:
         self.history.corosync_switch = plan.switch_names()[0] if plan.proxmox else ""
         self.history.after, self.history.prefer = stage.start_order(plan), stage.preferences(plan)
         self.history.on_ceph = tuple(stage.guests_on_ceph(plan))
+        self.history.has_detours = bool(plan.ceph)
         self.history.containers = tuple(stage.containers(plan))
         #: Of each guest on Ceph, the newest tick of each boot, by its nonce.
         self.acknowledged: dict[str, dict[str, Tick]] = {g: {} for g in self.history.on_ceph}

@@ -1,0 +1,103 @@
+"""A real corosync in the nodes of a lab, and what its log says."""
+
+from __future__ import annotations
+
+import datetime
+import re
+import time
+from pathlib import Path as FilePath
+
+import power
+from check import eventually
+from laboratory import Lab
+from plan import Plan, number
+from shell import need
+
+WHOLE_BOUND = 120.0
+CONFIGURATION = """\
+totem {{
+  version: 2
+  cluster_name: bench
+  transport: knet
+  crypto_cipher: aes256
+  crypto_hash: sha256
+{totem}}}
+nodelist {{
+{nodes}}}
+quorum {{
+  provider: corosync_votequorum
+}}
+system {{
+  move_to_root_cgroup: no
+}}
+logging {{
+  to_stderr: no
+  to_syslog: no
+  to_logfile: yes
+  logfile: /var/log/{log}.log
+  timestamp: hires
+}}
+"""
+
+
+def configuration(plan: Plan, totem: str = "", log: str = "corosync", paths: str = "*") -> str:
+    """`totem`: more lines of that section. Each of the `paths` carries a link."""
+    nodes = ""
+    for node in plan.node_names():
+        rings = "".join(
+            f"    ring{link}_addr: {plan.address(node, path)}\n"
+            for link, path in enumerate(plan.match_paths(paths))
+        )
+        nodes += f"  node {{\n    name: {node}\n    nodeid: {number(node)}\n{rings}  }}\n"
+    return CONFIGURATION.format(totem=totem, nodes=nodes, log=log)
+
+
+def logged(log: FilePath, words: str) -> list[tuple[float, str]]:
+    """When corosync wrote each line with these words, and the rest of that line."""
+    year = time.localtime().tm_year
+    found = []
+    for line in log.read_text(errors="replace").splitlines() if log.exists() else []:
+        stamp = re.match(r"\w{3} \d\d \d\d:\d\d:\d\d\.\d+", line) if words in line else None
+        if stamp:
+            when = datetime.datetime.strptime(f"{year} {stamp[0]}", "%Y %b %d %H:%M:%S.%f")
+            found.append((when.timestamp(), line.partition(words)[2]))
+    return found
+
+
+def start(lab: Lab, node: str, conf: str) -> None:
+    need("corosync")
+    script = (
+        "mkdir -p /etc/corosync /var/lib/corosync; cat > /etc/corosync/corosync.conf; "
+        "umask 077; head -c 256 /dev/zero > /etc/corosync/authkey"
+    )
+    lab.must(node, "sh", "-ec", script, text=conf)
+    power.launch(lab.record(), node, "corosync -f", "/dev/null")
+
+
+def await_whole(lab: Lab) -> None:
+    nodes = lab.record().plan.node_names()
+
+    def is_whole() -> bool:
+        said = [lab.run(node, "corosync-quorumtool", "-s").out for node in nodes]
+        return all(re.search(rf"Nodes:\s+{len(nodes)}\b", one) for one in said)
+
+    eventually(is_whole, "corosync has all its members", WHOLE_BOUND, pause=0.2)
+
+
+def start_on(lab: Lab, path: str) -> None:
+    """In all nodes, with one link and the default timers."""
+    plan = lab.record().plan
+    for node in plan.node_names():
+        start(lab, node, configuration(plan, paths=path))
+    await_whole(lab)
+
+
+def times_of(lab: Lab, node: str, words: str, since: float) -> list[float]:
+    log = power.home(lab.record(), node) / "log/corosync.log"
+    return [at for at, _ in logged(log, words) if at >= since]
+
+
+def membership_changes(lab: Lab, since: float) -> int:
+    """Of the node that has seen most. A lost token counts even if the same members return."""
+    nodes = lab.record().plan.node_names()
+    return max(len(times_of(lab, node, "A new membership", since)) for node in nodes)
