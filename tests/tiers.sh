@@ -78,7 +78,8 @@ sections_of() {
         lint) echo format lint javascript ;;
         unit | scenarios | alone) echo quick ;;
         smoke) echo quick lab guests bmc ;;
-        labs | long-labs | threads) echo lab guests bmc ceph netns ;;
+        labs | threads) echo lab guests bmc ceph netns ;;
+        long-labs) echo lab guests bmc ceph netns corosync ;;
         compat) echo lab guests ;;
         dashboards) echo lab guests prometheus browser javascript cockpit ;;
         browser) echo browser javascript ;;
