@@ -1,5 +1,5 @@
 """./dev demo: real guests on three nodes survive a dead switch and a dead node. With --all follow
-the faults of a network and the life of a cluster.
+a dead storage network, the faults of a network and the life of a cluster.
 
 The daemons, hypervisors, cuts and the power cut are real, in network namespaces of their own. The
 demo leaves nothing behind (with --keep: it leaves the lab with the guests running).
@@ -12,6 +12,7 @@ import signal
 import sys
 
 from check import Failed
+from demo_detour import DETOUR_STEPS
 from demo_guests import GUEST_STEPS
 from demo_life import LIFE
 from demo_network import STEPS
@@ -92,6 +93,8 @@ def main() -> int:
             stage.tell(f"Look on in a browser: http://{lab.serve_pages('n1')['n1']}/")
         results = play(lab, stage, GUEST_STEPS, 1)
         if args.all:
+            hosts = Plan(nodes=3, binaries=args.bin, cluster="demo", members="ledger", vms=1)
+            results += play_apart(f"{args.name}way", hosts, DETOUR_STEPS, stage, len(results) + 1)
             # Members by files condemn no node, so the viewer sees the verdicts alone.
             plain = Plan(nodes=3, binaries=args.bin, cluster="demo")
             results += play_apart(f"{args.name}net", plain, STEPS, stage, len(results) + 1)
