@@ -37,6 +37,7 @@ from shell import LabError
 from ticker import Tick, last_ticks, lost_writes, twins
 from torture_blows import (
     BLOWS,
+    NEED_CEPH,
     Blow,
     Hits,
     arm,
@@ -170,6 +171,8 @@ class Dealer:
             return nodes
         if blow.hits is Hits.SWITCH:
             return [choice(plan.switch_names())]
+        if blow.hits is Hits.FIRST_SWITCH:
+            return plan.switch_names()[:1]
         if blow.hits is Hits.GUEST:
             return [choice((guest, choice(plan.guest_names())))]
         # An idle node would hardly notice these.
@@ -194,7 +197,8 @@ def strike_all(lab: Lab, dealer: Dealer, blows: list[Blow], guest: str, observer
         is_everywhere = blow.hits is Hits.ALL_NODES
         who = "each node" if is_everywhere else subjects[0]
         print(f"; {who} {blow.name} at {observer.now():.0f} s", end="", flush=True)
-        dealer.drawn[f"{'each node' if is_everywhere else blow.hits.name.lower()} {blow.name}"] += 1
+        sort = blow.hits.name.lower().replace("_", " ")
+        dealer.drawn[f"{'each node' if is_everywhere else sort} {blow.name}"] += 1
         strike(lab, blow, subjects, observer)
         time.sleep(dealer.chance.uniform(0, 8))
     if disarms == "after":
@@ -361,8 +365,8 @@ def parse_arguments() -> argparse.Namespace:
     args.nodes = args.nodes or (3 if args.ceph else 5)
     if args.ceph and (not args.proxmox or args.vms < 3):
         parser.error("--ceph needs --proxmox, and three guests or more")
-    if "ceph" in (args.focus or ()) and not args.ceph:
-        parser.error("--focus ceph needs --ceph")
+    if {*NEED_CEPH} & {*(args.focus or ())} and not args.ceph:
+        parser.error("--focus ceph and --focus detours need --ceph")
     return args
 
 
@@ -370,7 +374,7 @@ def main() -> int:
     args = parse_arguments()
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
     lab = Lab(args.name or (f"{NAME}pve" if args.proxmox else NAME))
-    groups = [name for name in BLOWS if args.ceph or name != "ceph"]
+    groups = [name for name in BLOWS if args.ceph or name not in NEED_CEPH]
     dealer = Dealer(random.Random(args.seed), groups, args.focus or groups)
     keep, has_passed = False, False
     observer: Observer | None = None

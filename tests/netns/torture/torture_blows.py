@@ -38,6 +38,7 @@ class Hits(Enum):
     NODE = auto()
     ALL_NODES = auto()
     SWITCH = auto()
+    FIRST_SWITCH = auto()
     GUEST = auto()
 
 
@@ -169,7 +170,12 @@ BLOWS = {
         Blow("is cut off, with its BMC", Kind.UNHEARD, cut_off, takes_bmc=True),
         Blow("stands still, with its BMC", Kind.PAUSED, Lab.pause, takes_bmc=True),
     ),
+    "detours": (
+        Blow("dies", Kind.SWITCH_DEAD, Lab.cut_switch, Hits.FIRST_SWITCH),
+        Blow("hangs", Kind.SWITCH_DEAD, partial(Lab.cut_switch, silent=True), Hits.FIRST_SWITCH),
+    ),
 }
+NEED_CEPH = ("ceph", "detours")
 
 
 def disarm(lab: Lab, observer: Observer) -> None:

@@ -42,6 +42,8 @@ ASKING_CEPH_TAKES = 5.0
 ORPHAN_LASTS = 105.0
 #: A container that Proxmox's Migrate has stopped in vain starts on its source after this time.
 CONTAINER_RETURNS = 30.0
+#: Writes pause for so long when a network dies and its traffic goes round.
+DETOUR_TAKES = 3.0
 # The rest is from docs/reference/service.md.
 UPLINK_TIMEOUT = 5.0
 UPLINK_RESTART_AFTER = 30.0

@@ -8,10 +8,12 @@ import ceph_line
 import hypervisor
 import power
 import proxmox
+import storage_network
 import wires
 from check import expect
 from lab_steps.setup import scripted
 from laboratory import Lab
+from service_lab import on_switch
 from shell import run
 
 PORTS = "{ 3300, 6789, 6800-7568 }"
@@ -36,14 +38,29 @@ def set_up(lab: Lab) -> None:
     """Accepts what `inquest setup` proposes, except netconsole: the nodes share one kernel."""
     for name, value in FORGETFUL.items():
         ceph_line.command(lab.name, "config set", who="global", name=name, value=value)
+    storage_network.filter_as_proxmox(lab)
     for node in lab.record().plan.node_names():
         done = scripted(lab, node, PROPOSED)
         expect(done.code == 0, f"setup succeeds: {done}")
     # The wizard adds `self` when it sets a BMC up, but the lab brings its power strip along.
     shown = lab.must("n1", "inquest", "config", "show").out
+    shown = shown.replace("[recovery]\n", f"[recovery]\n{storage_network.DETOURS}\n")
     lab.write("n1", "wanted.toml", shown.replace('"strip", "ceph"]', '"strip", "ceph", "self"]'))
     lab.must("n1", "inquest", "config", "push", "/etc/inquest/wanted.toml")
     ceph_fencing.await_ready(lab)
+    give_line_own_cables(lab)
+
+
+def give_line_own_cables(lab: Lab) -> None:
+    """Ceph outlives its switch, so the observer's line to it must do that too."""
+    record = lab.record()
+    own = ceph_lab.switch_address(record.plan)
+    for node, address in ceph_lab.monitors(record.plan).items():
+        anchor = record.nodes[node].anchor
+        assert anchor
+        on_switch(lab, f"link add line-{node} up type veth peer name line netns {anchor.pid}")
+        wires.ip_batch(anchor, ["link set line up", f"route add {own} dev line src {address}"])
+        on_switch(lab, f"route add {address} dev line-{node} src {own}")
 
 
 def take_off_pool(lab: Lab, guest: str) -> None:

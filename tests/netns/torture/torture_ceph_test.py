@@ -133,6 +133,27 @@ class Ceph(unittest.TestCase):
         self.assertEqual(broken(on_ceph(down_for(180))), ["runs"])
 
 
+class Detours(unittest.TestCase):
+    SWITCH = Fault(Kind.SWITCH_DEAD, "sw-a", 100, 400)
+
+    def paused_for(self, seconds: int, *faults: Fault) -> list[str]:
+        history = on_ceph(stalled(seconds, self.SWITCH, *faults))
+        return sorted({*broken(replace(history, has_detours=True))})
+
+    def test_a_dead_network_costs_only_a_short_pause(self) -> None:
+        self.assertEqual(self.paused_for(3), [])
+        self.assertEqual(self.paused_for(8), ["runs"])
+        self.assertEqual(broken(on_ceph(stalled(300, self.SWITCH))), [])
+
+    def test_it_is_no_cause_beside_another_fault(self) -> None:
+        self.assertEqual(self.paused_for(60, replace(LOST, subject="n3")), [])
+        self.assertEqual(self.paused_for(90, replace(LOST, subject="n3")), ["runs"])
+
+    def test_they_need_the_other_network_and_an_armed_cluster(self) -> None:
+        self.assertEqual(self.paused_for(300, replace(self.SWITCH, subject="sw-b")), [])
+        self.assertEqual(self.paused_for(300, DISARMED), [])
+
+
 class Disarmed(unittest.TestCase):
     def test_it_is_a_cause_until_the_cluster_is_armed(self):
         report = judge(with_faults(power_cut(310), DISARMED))

@@ -88,6 +88,13 @@ class Circumstances:
     def is_connected(self, node: str, time: float) -> bool:
         return not self.is_silent(node, time) and not self.has(node, time, Kind.DEAF)
 
+    def is_network_lost(self, switch: str, time: float) -> bool:
+        """The switch is dead, and its traffic does not go round. Detours need an armed cluster."""
+        history = self.history
+        goes_round = history.has_detours and not self.has(CLUSTER, time, Kind.DISARMED)
+        goes_round &= not all(self.has(one, time, Kind.SWITCH_DEAD) for one in history.switches)
+        return self.has(switch, time, Kind.SWITCH_DEAD) and not goes_round
+
     def can_renew_lease(self, node: str, time: float) -> bool:
         """Enough heartbeats pass a lossy link."""
         connected = [one for one in self.history.nodes if self.is_connected(one, time)]
@@ -113,7 +120,7 @@ class Circumstances:
         """Empty while Ceph serves nobody: each write needs two of its three copies, and waits for
         an OSD that loses packets."""
         nodes = self.history.nodes
-        if self.has(self.history.switches[0], time, Kind.SWITCH_DEAD):
+        if self.is_network_lost(self.history.switches[0], time):
             return []
         away = (Kind.NO_CEPH, Kind.BLOCKLISTED)
         members = [n for n in nodes if self.is_connected(n, time) and not self.has(n, time, *away)]
@@ -177,7 +184,7 @@ class Circumstances:
         if not switch:
             return True
         voters = [n for n in self.quorum(time) if not self.has(n, time, Kind.NO_HYPERVISOR)]
-        return 2 * len(voters) > len(nodes) and not self.has(switch, time, Kind.SWITCH_DEAD)
+        return 2 * len(voters) > len(nodes) and not self.is_network_lost(switch, time)
 
     def lasted(
         self, is_so: Callable[[float], bool], length: float, begin: float, end: float

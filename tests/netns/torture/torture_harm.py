@@ -257,7 +257,9 @@ def is_memory_cut_off(truth: Circumstances, gap: Gap, target: str) -> bool:
     history = truth.history
     if not history.corosync_switch or target not in targets_reached(truth, gap):
         return False
-    kinds = (Kind.OFF, Kind.UNHEARD, Kind.DEAF, Kind.LOSSY, Kind.SWITCH_DEAD)
-    subjects = [gap.host, target, history.corosync_switch]
-    faults = truth.between(subjects, gap.begin - PRECISION, gap.begin + STARTING_TAKES)
-    return any(fault.kind in kinds for fault in faults)
+    kinds = (Kind.OFF, Kind.UNHEARD, Kind.DEAF, Kind.LOSSY)
+    begin, end = gap.begin - PRECISION, gap.begin + STARTING_TAKES
+    if any(fault.kind in kinds for fault in truth.between([gap.host, target], begin, end)):
+        return True
+    switch = history.corosync_switch
+    return truth.lasted(lambda time: truth.is_network_lost(switch, time), 0, begin, end)

@@ -192,6 +192,7 @@ class History:
     after: dict[str, str] = field(default_factory=dict)  # the guest that a guest starts after
     prefer: dict[str, str] = field(default_factory=dict)  # the node that a guest prefers
     on_ceph: tuple[str, ...] = ()  # guests; Ceph runs in the nodes, over the first switch
+    has_detours: bool = False  # the last switch stands in for the first
     containers: tuple[str, ...] = ()
     ceph_whole: list[float] = field(default_factory=list)  # all its daemons and guests worked
     passes: list[tuple[float, str, str]] = field(default_factory=list)  # a guest's check, on a node

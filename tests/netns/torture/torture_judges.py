@@ -14,7 +14,7 @@ from torture_harm import judge_boots, judge_cut, judge_power_loss
 from torture_helps import judge_migrations, judge_power_ons
 from torture_history import By, Gap, History, Kind
 from torture_report import Report
-from torture_runs import judge_gap, judge_lost_uplinks
+from torture_runs import judge_detour, judge_gap, judge_lost_uplinks
 from torture_truth import is_alert_due, judge_alert, judge_claim, judge_findings, last_gap
 from torture_wishes import judge_wishes
 
@@ -27,6 +27,7 @@ def judge(history: History, since: float = 0.0) -> Report:
         if outage.end < since:
             continue
         judge_gap(truth, outage, report)
+        judge_detour(truth, outage, report)
         judge_boots(truth, outage, report)
         judge_wishes(truth, outage, report)
     for guest in history.looks:

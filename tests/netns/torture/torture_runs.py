@@ -11,6 +11,7 @@ from torture_bounds import (
     ANSWERING_TAKES,
     ASKING_CEPH_TAKES,
     CONTAINER_RETURNS,
+    DETOUR_TAKES,
     MAY_LAG,
     MEMORY_AWAITED,
     MIGRATION_TAKES,
@@ -69,6 +70,21 @@ def judge_gap(truth: Circumstances, gap: Gap, report: Report) -> None:
         booked = booked or (Downtime.NO_CAUSE if is_late else Downtime.WITHIN_BOUND)
         report.downtime[booked] += min(STEP, gap.end - time)
         time += STEP
+
+
+def judge_detour(truth: Circumstances, gap: Gap, report: Report) -> None:
+    """With detours, a dead switch that is the only fault costs a short pause at most."""
+    history = truth.history
+    begin = max((at for at in history.ceph_whole if at <= gap.begin), default=0.0)
+    subjects = [*history.nodes, *history.switches, gap.guest, CLUSTER]
+    faults = truth.between(subjects, begin, gap.end)
+    if not history.has_detours or [fault.kind for fault in faults] != [Kind.SWITCH_DEAD]:
+        return
+    if gap.end - gap.begin > DETOUR_TAKES + PRECISION:
+        report.violations.append(
+            f"runs: {gap.guest} paused for {gap.end - gap.begin:.0f} s from {gap.begin:.0f} s on, "
+            f"although only {faults[0].subject} had failed"
+        )
 
 
 def judge_lost_uplinks(truth: Circumstances, guest: str, begin: float, report: Report) -> None:
