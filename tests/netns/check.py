@@ -195,7 +195,7 @@ def nobody_lost(lab: Lab, nodes: list[str] | None = None) -> None:
         expect(not said, f"{node} said lost: {said}")
 
 
-def stays(lab: Lab, seconds: float, wrong: Callable[[], Any], why: str) -> None:
+def stays(lab: Nodes, seconds: float, wrong: Callable[[], Any], why: str) -> None:
     """For this long, `wrong` must not come up with anything."""
     deadline = time.monotonic() + seconds
     while time.monotonic() < deadline:

@@ -27,6 +27,8 @@ RESTART_TIMING = TIMING | {
     "restart_grace": "25s",
     "watchdog": "55s",
 }
+# The heartbeats are those that `inquest setup` writes on physical machines.
+HARDWARE_TIMING = RESTART_TIMING | {"beat_interval": "100ms", "path_limit": "400ms"}
 # What `inquest setup` proposes on virtual machines, as these are.
 SETUP_TIMING = {
     "beat_interval": "1s",

@@ -19,8 +19,6 @@ from service_cluster import powered_off_afterwards
 from silent_guests import HOST, MACVTAP, Outages
 from stage import on
 
-# The heartbeats are those that `inquest setup` writes on physical machines.
-HARDWARE_TIMING = founding.RESTART_TIMING | {"beat_interval": "100ms", "path_limit": "400ms"}
 ARP_MONITOR = f"arp_interval 200 arp_validate all arp_ip_target {address('n2')},{address('n3')}"
 
 
@@ -122,7 +120,7 @@ def test_outages_beside_the_kernel(rack: Rack, monitor: str) -> None:
         if monitor == "arp":
             rack.must(HOST, "ip", "link", "set", BOND, "type", "bond", *ARP_MONITOR.split())
         if monitor == "inquest":
-            found_mending(rack, HARDWARE_TIMING)
+            found_mending(rack, founding.HARDWARE_TIMING)
         silent_guests.start_client(rack, 0.2)
         for name, fault in FAULTS.items():
             (restore_and_prove if monitor == "inquest" else silent_guests.restore)(rack)
