@@ -44,8 +44,7 @@ bool rules_out_detours(const ClusterState& state) {
 
 StandIns stand_ins(const ClusterState& state, const AddressUses& uses) {
     const auto has_storage = [&](const AgreedPath& path) {
-        return uses.storage.empty() ? !has_any_of(state, path, uses.guests)
-                                    : has_any_of(state, path, uses.storage);
+        return uses.storage.empty() || has_any_of(state, path, uses.storage);
     };
     StandIns found;
     if (rules_out_detours(state)) return found;

@@ -3,15 +3,18 @@
 #include "heartbeat/base/ip_address.hpp"
 #include "heartbeat/base/service/program_output.hpp"
 #include "heartbeat/cli/text/reply.hpp"
+#include "netmon/network.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <bit>
+#include <charconv>
 #include <chrono>
 #include <climits>
 #include <iomanip>
 #include <sstream>
+#include <utility>
 
 namespace inquest::cli::setup {
 namespace {
@@ -27,6 +30,16 @@ std::string firewall_answer(const FirewallWords& words) {
 }
 
 bool is_ipv6_source(const std::string& source) { return source.find(':') != std::string::npos; }
+
+/// The address and the length of the prefix.
+std::pair<std::string, int> split_source(const std::string& source) {
+    constexpr int ipv4_bits = 32, ipv6_bits = 128;
+    int bits = is_ipv6_source(source) ? ipv6_bits : ipv4_bits;
+    const std::size_t slash = source.find('/');
+    if (slash != std::string::npos)
+        std::from_chars(source.data() + slash + 1, source.data() + source.size(), bits);
+    return {source.substr(0, slash), bits};
+}
 
 template <typename Address>
 std::string subnet_of(const Address& own, const Address& netmask) {
@@ -134,6 +147,12 @@ std::vector<FirewallWords> ufw_rules(const std::string& added) {
 
 }  // namespace
 
+bool covers_source(const std::string& outer, const std::string& inner) {
+    const auto [network, network_bits] = split_source(outer);
+    const auto [address, bits] = split_source(inner);
+    return bits >= network_bits && netmon::is_in_network(address, network, network_bits);
+}
+
 std::string host_firewall() {
     if (firewall_answer({"firewall-cmd", "--state"}) == "running") return "firewalld";
     if (firewall_answer({"ufw", "status"}).starts_with("Status: active")) return "ufw";
@@ -174,10 +193,14 @@ std::vector<std::vector<std::string>> ufw_detour_commands(const std::string& add
     for (const FirewallWords& rule : rules) {
         const auto [unmatched, rest] = std::ranges::mismatch(bound, rule);
         if (unmatched != bound.end()) continue;
-        FirewallWords words{"ufw", "allow"};
-        if (std::ranges::count(rule, "from") == 0)
-            words.insert(words.end(), {"from", opening.source});
-        words.insert(words.end(), rest, rule.end());
+        FirewallWords words(rest, rule.end());
+        if (!words.empty() && words.front().starts_with("log")) words.erase(words.begin());
+        if (words.size() < 2 || words[0] != "from") words.insert(words.begin(), {"from", "any"});
+        // The copy admits only what both the rule and the path have.
+        std::string& source = words[1];
+        if (source == "any" || covers_source(source, opening.source)) source = opening.source;
+        if (!covers_source(opening.source, source)) continue;
+        words.insert(words.begin(), {"ufw", "allow"});
         if (std::ranges::count(rules, words) > 0) continue;
         words.insert(words.end(), {"comment", "Inquest"});
         commands.push_back(std::move(words));

@@ -29,6 +29,9 @@ std::string host_firewall();
 
 /// Such as "192.0.2.0/24". It is the address itself if the subnet has no other.
 std::string subnet_source(const std::string& address, const std::string& netmask);
+
+/// Each is an address or a subnet. Pure.
+bool covers_source(const std::string& outer, const std::string& inner);
 std::string nftables_rule(const PortOpening& opening);
 
 /// The commands that are still needed to admit this, also after a reboot. Pre: ufw or firewalld.

@@ -1,5 +1,9 @@
 #include "heartbeat/cli/setup/steps/proxmox_rules.hpp"
 
+#include "heartbeat/base/ip_address.hpp"
+#include "heartbeat/cli/setup/steps/answers.hpp"
+#include "heartbeat/cli/setup/steps/host_firewall.hpp"
+
 #include <algorithm>
 #include <array>
 
@@ -25,6 +29,13 @@ FirewallRule rule_in(const Json& listed) {
     return rule;
 }
 
+/// An alias, an IP set or a range may have the address.
+bool may_admit(const std::string& sources, const std::string& address) {
+    return sources.empty() || std::ranges::any_of(items_of(sources), [&](const std::string& one) {
+               return !parse_ip(one.substr(0, one.find('/'))) || covers_source(one, address);
+           });
+}
+
 }  // namespace
 
 bool is_rule_among(const Json& present, const FirewallRule& rule) {
@@ -41,7 +52,7 @@ std::vector<FirewallRule> unbound_rules(const Json& present, const std::string& 
     for (const Json& one : present) {
         if (interface.empty() || text_of(one, "iface") != interface ||
             text_of(one, "type") != "in" || text_of(one, "action") != "ACCEPT" ||
-            number_of(one, "enable").value_or(0) == 0)
+            number_of(one, "enable").value_or(0) == 0 || !may_admit(text_of(one, "source"), source))
             continue;
         rules.emplace_back(rule_in(one)).source = source;
     }

@@ -68,11 +68,31 @@ bool adds_own_rules(const AgreedMember* member) {
            member->join_state == AgreedMember::JoinState::invited;
 }
 
-/// The firewall's step comes before that of the policy.
-bool expects_detours(const Session& session, const config::HostConfig& host) {
-    const auto& policy = host.cluster.recovery;
-    return (policy ? !policy->detour_over.empty() : session.assumes("detours")) ||
-           session.says_yes("detours") || session.says_yes("detour_storage");
+/// The paths, the addresses and the policy, for a node whose inquestd has not started yet.
+ClusterState state_in_files(const config::HostConfig& host) {
+    ClusterState state;
+    state.recovery = host.cluster.recovery;
+    for (const auto& path : host.cluster.paths)
+        state.paths.push_back({path.name, path.kind, path.fate});
+    for (const config::Endpoint& end : host.endpoints)
+        state.members.emplace_back().addresses.push_back({end.path, end.address.text});
+    return state;
+}
+
+/// The paths whose traffic may take a detour. The others' rules stay on their interfaces: without
+/// a yes for the storage, a guest with a forged address must not reach Ceph.
+std::set<std::string> detoured_paths(const Session& session) {
+    const ClusterState state =
+        agreed_state(session.command).value_or(state_in_files(session.host()));
+    const std::vector<std::string> carriers = expected_detour_paths(session, state);
+    std::set<std::string> names;
+    for (const AgreedPath& carrier : state.paths) {
+        if (std::ranges::count(carriers, carrier.name) == 0) continue;
+        for (const AgreedPath& path : state.paths) {
+            if (path.fate != carrier.fate) names.insert(path.name);
+        }
+    }
+    return names;
 }
 
 /// Those of the datacenter and of this host. The rules of a group get its interface.
@@ -112,7 +132,8 @@ std::vector<FirewallRule> member_firewall_rules(const Session& session) {
     const config::HostConfig host = session.host();
     const ClusterState state = agreed_state(session.command).value_or(ClusterState{});
     const auto excluded = host.cluster.recovery.value_or(RecoveryPolicy{}).migration_exclude;
-    const Json present = expects_detours(session, host) ? rules_in_force() : Json::array();
+    const std::set<std::string> detoured = detoured_paths(session);
+    const Json present = detoured.empty() ? Json::array() : rules_in_force();
     std::vector<FirewallRule> rules;
     const auto add = [&](const FirewallRule& rule) {
         if (std::ranges::count(rules, rule) == 0) rules.push_back(rule);
@@ -124,9 +145,11 @@ std::vector<FirewallRule> member_firewall_rules(const Session& session) {
         add({source,
              fmt::format("{}", fmt::join(udp_ports_on(session, host, endpoint.path), ","))});
         if (host.member(endpoint.member).role == Role::witness) continue;
+        const std::string& path = host.cluster.paths.at(endpoint.path.value).name;
         // Proxmox admits ssh, and so migrations, only from its main network.
-        if (std::ranges::count(excluded, host.cluster.paths.at(endpoint.path.value).name) == 0)
+        if (std::ranges::count(excluded, path) == 0)
             add({source, std::to_string(firewall_ssh_port), "tcp"});
+        if (!detoured.contains(path)) continue;
         std::ranges::for_each(unbound_rules(present, own_interface(host, endpoint.path), source),
                               add);
     }
@@ -198,10 +221,18 @@ std::vector<PortOpening> host_openings(const Session& session) {
 std::vector<std::vector<std::string>> host_detour_commands(const Session& session,
                                                            const std::string& firewall) {
     std::vector<std::vector<std::string>> commands;
-    if (!expects_detours(session, session.host())) return commands;
-    const std::vector<PortOpening> openings = host_openings(session);
+    const config::HostConfig host = session.host();
+    const std::set<std::string> detoured = detoured_paths(session);
     std::set<std::string> interfaces;
-    for (const PortOpening& opening : openings) interfaces.insert(opening.interface);
+    std::vector<PortOpening> openings;
+    for (const config::Endpoint& end : host.endpoints) {
+        if (end.member != host.self || !config::is_ip(end.address)) continue;
+        const config::LocalAddress own = local_end(end);
+        interfaces.insert(own.interface);
+        if (!detoured.contains(host.cluster.paths.at(end.path.value).name)) continue;
+        for (const std::string& source : path_sources(host, end.path, own))
+            openings.push_back({.source = source, .interface = own.interface});
+    }
     for (const PortOpening& opening : openings) {
         for (const auto& words : detour_commands(firewall, opening, interfaces)) {
             if (std::ranges::count(commands, words) == 0) commands.push_back(words);
@@ -215,7 +246,7 @@ void show_nftables_rules(const Session& session) {
     tell(std::string("nftables filters this node's ports. ") + nftables_advice);
     for (const PortOpening& opening : host_openings(session))
         print("  " + nftables_rule(opening) + "\n");
-    if (expects_detours(session, session.host()))
+    if (!detoured_paths(session).empty())
         tell("For detours, your rules for the other nodes must name addresses, not interfaces.");
 }
 

@@ -83,12 +83,16 @@ std::vector<std::string> detour_paths(const Session& session, const ClusterState
         put_paths(list, session.is_part() ? found.plain : std::vector(list), false);
     if (session.has_answer("detour_storage"))
         put_paths(list, found.exposing, session.says_yes("detour_storage"));
-    if (list.empty() && (session.says_yes("detours") || session.says_yes("detour_storage")))
-        tell("SKIPPED: no path may carry a detour; see docs/reference/detours.md.");
     return list;
 }
 
 }  // namespace
+
+std::vector<std::string> expected_detour_paths(const Session& session, ClusterState state) {
+    if (!state.recovery && session.assumes("detours"))
+        state.recovery = RecoveryPolicy{.detour_over = offered_stand_ins(session, state).plain};
+    return detour_paths(session, state);
+}
 
 void set_default_recovery(const Session& session) {
     const ClusterState state = session.state();
@@ -118,6 +122,9 @@ void set_up_recovery(const Session& session) {
     policy.migration_path = migration_path(session, state);
     policy.power_on = answer_or(session, "power_on", before.power_on);
     policy.detour_over = detour_paths(session, state);
+    if (policy.detour_over.empty() &&
+        (session.says_yes("detours") || session.says_yes("detour_storage")))
+        tell("SKIPPED: no path may carry a detour; see docs/reference/detours.md.");
     if (policy != before) session.change(RecoveryPolicySet{policy});
 }
 

@@ -117,6 +117,9 @@ void set_long_lease(const Session& session);
 /// Gives a cluster that an answer file has just founded the policy that `inquest init` would set.
 void set_default_recovery(const Session& session);
 
+/// What `detour_over` will be when all steps have been taken.
+std::vector<std::string> expected_detour_paths(const Session& session, ClusterState state);
+
 void set_up_bond_mending(const Session& session);
 
 void set_up_recovery(const Session& session);

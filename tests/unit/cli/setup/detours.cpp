@@ -34,6 +34,7 @@ TEST_CASE("detours: only storage traffic on the guests' network needs a yes of i
     CHECK(stand_ins(state, {{on_ib}, {on_lan}}).plain == Names{"ib"});
     CHECK(stand_ins(state, {{on_ib}, {on_lan}}).exposing == Names{"lan"});
     CHECK(stand_ins(state, {{}, {on_lan}}).exposing == Names{"lan"});
+    CHECK(stand_ins(state, {{}, {on_lan, on_ib}}).exposing == Names{"lan", "ib"});
     CHECK(stand_ins(state, {{on_lan}, {on_lan}}).plain == Names{"lan", "ib"});
     CHECK(stand_ins(state, {{on_ib}, {}}).plain == Names{"lan", "ib"});
     CHECK(config::assumed_keys().contains("detours"));
@@ -81,9 +82,11 @@ TEST_CASE("detours: Ceph behind one switch is advice until its remedy is followe
 TEST_CASE("detours: Proxmox's rules for one interface get copies for a member's address") {
     Json present = Json::parse(R"([
         {"type":"in","action":"ACCEPT","enable":1,"iface":"ib0","macro":"Ceph"},
-        {"type":"in","action":"ACCEPT","enable":1,"iface":"ib0","proto":"tcp","dport":"22"},
+        {"type":"in","action":"ACCEPT","enable":1,"iface":"ib0","proto":"tcp","dport":"22",
+         "source":"203.0.113.7,198.51.100.0/24"},
         {"type":"in","action":"ACCEPT","enable":0,"iface":"ib0","macro":"HTTP"},
         {"type":"in","action":"DROP","enable":1,"iface":"ib0"},
+        {"type":"in","action":"ACCEPT","enable":1,"iface":"ib0","source":"203.0.113.0/24,::1"},
         {"type":"out","action":"ACCEPT","enable":1,"iface":"ib0"},
         {"type":"in","action":"ACCEPT","enable":1,"iface":"vmbr0","macro":"DNS"}])");
     const auto rules = unbound_rules(present, "ib0", on_ib);
@@ -117,6 +120,18 @@ TEST_CASE("detours: ufw's rules for one interface get copies for its subnet, onc
             added + "ufw allow from 198.51.100.0/24 to any port 3300 proto tcp comment 'Inquest'\n",
             opening)
             .size() == 1);
+}
+
+TEST_CASE("detours: a copy of ufw's rule admits no source outside the path") {
+    const auto copied_source = [](const std::string& rest) {
+        const auto commands = ufw_detour_commands(
+            "ufw allow in on ib0 " + rest, {.source = "198.51.100.0/25", .interface = "ib0"});
+        return commands.empty() ? "" : commands[0].at(3);
+    };
+    CHECK(copied_source("from 203.0.113.0/24 to any port 22") == "");
+    CHECK(copied_source("from 198.51.100.0/24 to any port 22") == "198.51.100.0/25");
+    CHECK(copied_source("from any port 53") == "198.51.100.0/25");
+    CHECK(copied_source("log from 198.51.100.2") == "198.51.100.2");
 }
 
 }  // namespace
