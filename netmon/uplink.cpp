@@ -90,6 +90,11 @@ UplinkState follow_bridge(const Wiring& host, const Link& bridge, int depth_left
     std::vector<UplinkState> ways;
     follow_ports(host, ports, depth_left, ways);
     UplinkState state = best_of(bridge.name, ways);
+    // Only the database tells an internal port of the datapath in user space from a guest's tap.
+    const bool is_unread = host.ovs.empty() && host.table.link("ovs-netdev") != nullptr;
+    const auto is_tap = [](const Link* port) { return port->kind == "tun"; };
+    if (state.kind != UplinkKind::good && is_unread && std::ranges::any_of(ports, is_tap))
+        return opaque(bridge.name);
     if (state.kind == UplinkKind::good && bridge.admin == Admin::down)
         return {UplinkKind::lost, bridge.name + " is switched off"};
     return state;

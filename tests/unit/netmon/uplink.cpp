@@ -186,6 +186,9 @@ TEST_CASE("uplink: an internal port has the uplink of its bridge, and carries th
     CHECK(state_of({br0, port, {"eth0"}}, ovs) == "good ln_br0");
     CHECK(state_of({br0, port, dead_eth0}, ovs) == "lost: eth0 has no carrier");
     CHECK(state_of({br0, {"ln_br0", "tun", "br0"}, {"eth0"}}, ovs) == "good ln_br0");
+    CHECK(state_of({br0, port, {"eth0"}}, {}) == "opaque");
+    CHECK(state_of({br0, {"ln_br0", "tun", "br0"}, {"ovs-netdev", "tun"}, {"eth0"}}, {}) ==
+          "opaque");
     const OvsInterfaces tagged{{"br0", {"vmbr0", internal}}, {"eth0", {"vmbr0"}}};
     CHECK(state_of({ovs_br0, {"eth0"}}, tagged) == "good br0");
     CHECK(state_of({{"br0", "openvswitch", "", "", Carrier::lost, Admin::down}, {"eth0"}},
