@@ -38,10 +38,9 @@ std::set<wire::GuestLink> guest_links_of(const VmUuid& vm, const Keys& settings)
 }
 
 std::string unwatched_card_of(const Keys& settings) {
-    const bool has_links = !guest_links_of({}, settings).empty();
-    const auto found = std::ranges::find_if(settings, [&](const Keys::value_type& setting) {
-        return may_be_unlisted_card(setting) && (!has_links || setting.first.starts_with("net"));
-    });
+    // Beside a bridge, a card with NAT is no uplink: nobody reaches the guest through it.
+    if (!guest_links_of({}, settings).empty()) return "";
+    const auto found = std::ranges::find_if(settings, may_be_unlisted_card);
     return found == settings.end() ? "" : found->first;
 }
 

@@ -99,11 +99,14 @@ TEST_CASE("guest links: a card that leads out through no link is not watched") {
     CHECK(on_libvirt("<interface type='user'><link state='down'/></interface>") == "");
     CHECK(on_libvirt(lan) == "");
     CHECK(on_libvirt(lan, "<forward mode='nat'/>") == "the card on the network lan");
+    CHECK(on_libvirt(bridged + lan + "<interface type='user'/>", "<forward/>") == "");
+    CHECK(on_libvirt(bridged + lan, "<forward mode='route'/>") == "the card on the network lan");
     const auto on_proxmox = [](const std::string& file) {
         return proxmox::unwatched_card_of(proxmox::parse_vm_file(file));
     };
     CHECK(on_proxmox("net0: virtio,bridge=vmbr0\nhostpci0: 01:00.1\n") == "");
-    CHECK(on_proxmox("net0: virtio,bridge=vmbr0\nnet1: virtio\n") == "net1");
+    CHECK(on_proxmox("net0: virtio,bridge=vmbr0\nnet1: virtio\n") == "");
+    CHECK(on_proxmox("net1: virtio\n") == "net1");
     CHECK(on_proxmox("hostpci0: 01:00.1\n") == "hostpci0");
 }
 

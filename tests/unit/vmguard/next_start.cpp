@@ -161,6 +161,29 @@ TEST_CASE("next start: a local file does not prove that this node has the VM's d
     CHECK_FALSE(read.is_exempt);
 }
 
+TEST_CASE("examination: a disk that no probe reads is not watched") {
+    const auto is_probed = [](const std::string& type, const std::string& source) {
+        const std::string xml =
+            with_device("<disk type='" + type + "'><source " + source + "/></disk>");
+        return storage::is_probed(domain::disks_of(xml).at(0));
+    };
+    CHECK(is_probed("file", "file='/nas/web.raw'"));
+    CHECK(is_probed("network", "protocol='rbd' name='vms/web'"));
+    CHECK_FALSE(is_probed("network", "protocol='nbd' name='web'"));
+    CHECK_FALSE(is_probed("dir", "dir='/nas/web'"));
+
+    const auto on_proxmox = [](const std::string& file) {
+        proxmox::Survey cluster = cluster_with(file);
+        cluster.storages.merge(proxmox::parse_sections("zfs: tank\n"));
+        wire::Preflight preflight;
+        proxmox::examine_guest(cluster, {.uuid = parse_uuid(domain::uuid_of_id("100")).value()},
+                               preflight);
+        return preflight.unwatched.at(0).disk;
+    };
+    CHECK(on_proxmox("scsi0: nas:100/a.raw\n") == "");
+    CHECK(on_proxmox("scsi0: nas:100/a.raw\nscsi1: tank:vm-100-disk-0\n") == "scsi1");
+}
+
 TEST_CASE("next start: pending changes count, and snapshots do not") {
     const auto cluster = cluster_with(
         "scsi0: nas:100/a.raw\nscsi1: local:100/b.raw\n[PENDING]\ncores: 6\ndelete: usb0,!scsi1\n"

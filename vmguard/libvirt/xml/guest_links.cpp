@@ -86,14 +86,19 @@ std::set<wire::GuestLink> guest_links_of(const VmUuid& vm, std::string_view xml,
 std::string unwatched_card_of(std::string_view xml, const NetworkXml& network_xml) {
     const XmlDocument read(xml);
     const pugi::xml_node devices = read.root.child("devices");
+    // Beside a bridge, a card with NAT is no uplink: nobody reaches the guest through it.
+    const bool has_links = !guest_links_of({}, xml, network_xml).empty();
     for (const pugi::xml_node& card : devices.children("interface")) {
         if (is_set_down(card) || !links_of_card({}, card, network_xml).empty()) continue;
         const std::string type = card.attribute("type").value();
+        if (type == "user" && has_links) continue;
         if (type != "network") return "the card of type " + type;
         const std::string name = card.child("source").attribute("network").value();
+        const XmlDocument network(network_xml(name));
+        const pugi::xml_node forward = network.root.child("forward");
+        const bool is_nat = std::string_view(forward.attribute("mode").as_string("nat")) == "nat";
         // An isolated network has no uplink.
-        if (XmlDocument(network_xml(name)).root.child("forward"))
-            return "the card on the network " + name;
+        if (forward && !(is_nat && has_links)) return "the card on the network " + name;
     }
     const bool needs_foreign_card = !devices.child("interface") && may_have_foreign_card(read.root);
     return needs_foreign_card ? "a card that is passed through or added by arguments" : "";
