@@ -180,8 +180,9 @@ std::vector<std::string> unwatched_notes(const Command& command) {
          vm->service->on_storage_loss == OnStorageLoss::report))
         return {};
     Or<Json> found = domain(command, "", patience);
-    while (found && flag_of(*found, "there") && !flag_of(*found, "examined") &&
-           patience.goes_on("inquest-guardd to examine the VM"))
+    // An inquestd of 0.5 does not say.
+    while (found && flag_of(*found, "there") && found->contains("examined") &&
+           !flag_of(*found, "examined") && patience.goes_on("inquest-guardd to examine the VM"))
         found = domain(command, "", patience);
     vms = ask<api::Vms>(command);
     vm = vms ? find_vm(*vms, command.vm.name) : nullptr;
