@@ -1,7 +1,6 @@
 #include "heartbeat/incidents/incident.hpp"
 
 #include "heartbeat/core/detector/verdict.hpp"
-#include "heartbeat/core/node/transition.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -163,18 +162,6 @@ std::vector<Incident> with_downtimes(std::vector<Incident> of_nodes,
     return all;
 }
 
-/// A detour ends well after its fault. Returns the index behind its end, or else `end`.
-std::size_t with_end_of_detours(const std::vector<Event>& events, std::size_t end, Wall recovered) {
-    constexpr Duration return_within = 10min;
-    for (std::size_t i = end; i < events.size(); ++i) {
-        const Event& event = events[i];
-        if (event.time - recovered > return_within || event.kind == word(Transition::Kind::verdict))
-            break;
-        if (event.kind == word(Transition::Kind::detour)) end = i + 1;
-    }
-    return end;
-}
-
 void count_events(const std::vector<Event>& events, std::vector<Incident>& incidents) {
     // The latest time so far ascends, also where the clock was set back.
     std::vector<Wall> latest;
@@ -187,9 +174,7 @@ void count_events(const std::vector<Event>& events, std::vector<Incident>& incid
                               ? std::upper_bound(first, latest.end(), *incident.end + margin)
                               : latest.end();
         incident.first = static_cast<std::size_t>(first - latest.begin());
-        const auto end = static_cast<std::size_t>(last - latest.begin());
-        incident.events = with_end_of_detours(events, end, incident.end.value_or(incident.begin)) -
-                          incident.first;
+        incident.events = static_cast<std::size_t>(last - first);
     }
 }
 

@@ -359,18 +359,4 @@ TEST_CASE("incidents: among thousands, each has its own events and downtime") {
     CHECK(whole_silences_of(events).size() == hours);
 }
 
-TEST_CASE("incidents: the late end of a detour belongs to its incident") {
-    const auto detour = [](Duration after, const char* to) {
-        return Event{.time = midnight + after, .peer = "n2", .kind = "detour", .to = to};
-    };
-    const auto all =
-        incidents_of({lan_a(0s, "n2", "silent"), verdict(0s, "n2", "degraded"), detour(1s, "ib"),
-                      lan_a(60s, "n2", "fresh"), verdict(60s, "n2", "alive"), detour(90s, "none"),
-                      agreed(95s, "armed"), verdict(200s, "n2", "degraded"), detour(201s, "ib")});
-    REQUIRE(all.size() == 2);
-    CHECK(all[0].events == 6);
-    CHECK(all[0].end == midnight + 60s);
-    CHECK(all[1].events == 2);
-}
-
 }  // namespace inquest::incidents::incidents_test
