@@ -52,12 +52,22 @@ Passage traffic_fits(const DetourEvidence& evidence, PathId path, std::size_t pe
     return beats == Passage::works && is_narrow ? Passage::fails : beats;
 }
 
-/// A bond with a leg that works gets the time to change to it.
+/// After the start of a daemon, RDMA may need longer than UDP for its first heartbeat.
+bool is_still_unheard(const DetourEvidence& evidence, PathId path, std::size_t peer) {
+    const auto awaits = [&](std::size_t observer, std::size_t sender) {
+        const auto& cells = evidence.matrix.view(observer).of[sender].cells;
+        return path.value < cells.size() && cells[path.value].reason == BlindReason::not_heard_yet;
+    };
+    return awaits(evidence.roster.self(), peer) || awaits(peer, evidence.roster.self());
+}
+
+/// A bond with a leg that works gets the time to change to it, and the bus the time to connect.
 Duration wait_for_detour(const DetourEvidence& evidence, PathId path, std::size_t peer) {
     const bool has_spare_leg = std::ranges::any_of(
         evidence.paths[path.value].legs,
         [&](PathId leg) { return traffic_fits(evidence, leg, peer) == Passage::works; });
-    if (!has_spare_leg) return detour_fault_time(evidence);
+    if (!has_spare_leg && !is_still_unheard(evidence, path, peer))
+        return detour_fault_time(evidence);
     return beats_on(evidence, path, peer) == Passage::works ? detour_bond_size_time
                                                             : 4 * detour_fault_time(evidence);
 }
@@ -79,7 +89,8 @@ bool may_stand_in(const DetourEvidence& evidence, PathId over, std::size_t peer,
            !is_fenced_at_a_port(evidence.cluster, roster.id(roster.self()));
 }
 
-/// The first that works; after a detour that has carried nothing, the next one.
+/// The first that works; after a detour that has carried nothing, the next one. One that loses
+/// full-size frames is the last resort.
 std::optional<PathId> stand_in(const DetourEvidence& evidence, std::size_t peer, PathId path,
                                int failures) {
     const bool is_only_narrow = beats_on(evidence, path, peer) == Passage::works;
@@ -92,6 +103,10 @@ std::optional<PathId> stand_in(const DetourEvidence& evidence, std::size_t peer,
             fit.push_back(over);
     }
     if (fit.empty()) return std::nullopt;
+    const auto is_narrow = [&](PathId over) {
+        return sizes_on(evidence, over, peer) == FullSize::lost;
+    };
+    if (!std::ranges::all_of(fit, is_narrow)) std::erase_if(fit, is_narrow);
     return fit[static_cast<std::size_t>(failures) % fit.size()];
 }
 
@@ -152,9 +167,10 @@ std::optional<DetourRule::Decision> DetourRule::begin(Way& way, const DetourEvid
     if (!way.failing.since || traffic_fits(evidence, path, peer) != Passage::fails ||
         !way.failing.has_lasted(wait_for_detour(evidence, path, peer), evidence.now))
         return std::nullopt;
-    // Where a firewall drops only the heartbeats, another attempt would break what works.
-    if (way.failures > 0 && (evidence.now < way.rests_until ||
-                             evidence.traffic(path, evidence.roster.id(peer)) == Passage::works))
+    if (way.failures > 0 && evidence.now < way.rests_until) return std::nullopt;
+    // Where only the heartbeats are missing, an attempt would slow down or break what works.
+    if ((way.failures > 0 || is_still_unheard(evidence, path, peer)) &&
+        evidence.traffic(path, evidence.roster.id(peer)) == Passage::works)
         return std::nullopt;
     const std::optional<PathId> over = stand_in(evidence, peer, path, way.failures);
     if (!over) return std::nullopt;
@@ -191,9 +207,16 @@ std::optional<DetourRule::Decision> DetourRule::review(Way& way, const DetourEvi
     // A stand-in that is only congested is still better than a path that is dead.
     if (has_failed && traffic != Passage::works) {
         const std::optional<PathId> next = stand_in(evidence, peer, path, 0);
-        if (next || beats_on(evidence, path, peer) == Passage::works ||
-            way.unused.has_lasted(detour_trial_time, now))
+        const Passage direct = beats_on(evidence, path, peer);
+        // Nothing tests a path that is switched off, so it may work.
+        const Spell& useless = direct == Passage::unknown ? way.over_failing : way.unused;
+        if (next || direct == Passage::works || useless.has_lasted(detour_trial_time, now))
             return Decision{next, other + " has failed too"};
+    }
+    if (sizes_on(evidence, over, peer) == FullSize::lost) {
+        const std::optional<PathId> next = stand_in(evidence, peer, path, 0);
+        if (next && sizes_on(evidence, *next, peer) == FullSize::passes && way.failures == 0)
+            return Decision{next, other + " loses full-size frames"};
     }
     if (!way.unused.has_lasted(doubled(detour_trial_time, way.failures), now)) return std::nullopt;
     ++way.failures;

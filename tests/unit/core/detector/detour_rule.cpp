@@ -101,16 +101,22 @@ Host on_detour() {
 }  // namespace
 
 TEST_CASE("detour: it begins after half a second, whichever direction has failed") {
-    for (const auto& [here, there] : {std::pair{"sff", "sff"},
-                                      {"bff", "sff"},
-                                      {"sff", "fff"},
-                                      {"fff", "sff"},
-                                      {"uff", "fff"}}) {
+    for (const auto& [here, there] :
+         {std::pair{"sff", "sff"}, {"bff", "sff"}, {"sff", "fff"}, {"fff", "sff"}}) {
         Host host;
         host.sees(here, there).begins_detour_in(500ms);
         REQUIRE(host.changes.size() == 1);
         CHECK(host.changes[0].reason == "lan-a has failed");
         CHECK(host.rule.detours() == std::vector<Detour>{{n2, lan_a, lan_b}});
+    }
+}
+
+TEST_CASE("detour: a path that is not heard yet gets one only if its traffic fails too") {
+    for (const auto& [here, there] : {std::pair{"uff", "fff"}, {"sff", "uff"}}) {
+        CHECK(Host().sees(here, there).after(1min) == "none");
+        Host host;
+        host.traffic = Passage::fails;
+        host.sees(here, there).begins_detour_in(2s);
     }
 }
 
@@ -235,6 +241,10 @@ TEST_CASE("detour: when the stand-in fails, the traffic takes what is left") {
     SUBCASE("the path itself, although it has only just returned") {
         host.sees("fsf").keeps_detour_for(500ms);
     }
+    SUBCASE("the path itself, although it is switched off") {
+        host.traffic = Passage::unknown;
+        host.sees("osf").keeps_detour_for(10s);
+    }
     SUBCASE("nothing") {
         host.sees("ssf").keeps_detour_for(10s);
         CHECK_FALSE(host.rule.has_tried_in_vain(n2, lan_a));
@@ -271,6 +281,24 @@ TEST_CASE("detour: a path that loses full-size frames gets a stand-in that carri
     SUBCASE("until the stand-in dies") {
         host.traffic = Passage::fails;
         host.sees("fsf").keeps_detour_for(500ms);
+    }
+}
+
+TEST_CASE("detour: a stand-in that loses full-size frames is the last resort") {
+    Host host;
+    SUBCASE("from the start") {
+        host.probe(lan_b, FullSize::lost);
+        CHECK(host.sees("sff").after(1s) == "lan-c");
+    }
+    SUBCASE("later") {
+        host.sees("sff").begins_detour_in(500ms);
+        host.probe(lan_b, FullSize::lost);
+        host.probe(lan_c, FullSize::passes);
+        CHECK(host.after(tick) == "lan-c");
+    }
+    SUBCASE("without another") {
+        host.probe(lan_b, FullSize::lost);
+        CHECK(host.sees("sfs").after(1s) == "lan-b");
     }
 }
 
