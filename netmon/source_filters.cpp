@@ -1,11 +1,13 @@
 #include "netmon/source_filters.hpp"
 
 #include <algorithm>
+#include <filesystem>
 #include <fstream>
 
 namespace inquest::netmon {
 
-SourceFilters source_filters(const std::string& link, const std::filesystem::path& settings) {
+SourceFilters source_filters(const std::string& link) {
+    const std::filesystem::path settings = "/proc/sys/net/ipv4/conf";
     const auto effective = [&](const char* name) {
         int of_all = 0;
         int of_link = 0;

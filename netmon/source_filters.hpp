@@ -4,7 +4,6 @@
 // Source: the kernel's Documentation/networking/ip-sysctl.rst.
 #pragma once
 
-#include <filesystem>
 #include <string>
 
 namespace inquest::netmon {
@@ -15,7 +14,6 @@ struct SourceFilters {
 };
 
 /// The effective values, which also depend on `all`.
-SourceFilters source_filters(const std::string& link,
-                             const std::filesystem::path& settings = "/proc/sys/net/ipv4/conf");
+SourceFilters source_filters(const std::string& link);
 
 }  // namespace inquest::netmon
