@@ -31,6 +31,7 @@ FORGETFUL = {"mon_osd_adjust_heartbeat_grace": "false", "osd_max_markdown_count"
 PROPOSED = "".join(f"{key} = true\n" for key in (
     "ceph", "trust_watchdog", "mend_bonds", "recover_storage", "recover_network", "power_on",
     "migrate_over_rdma", "long_lease", "live_migration", "guard_by_tag", "proxmox_page",
+    "detours", "detour_storage",
 ))
 
 
@@ -44,7 +45,7 @@ def set_up(lab: Lab) -> None:
         expect(done.code == 0, f"setup succeeds: {done}")
     # The wizard adds `self` when it sets a BMC up, but the lab brings its power strip along.
     shown = lab.must("n1", "inquest", "config", "show").out
-    shown = shown.replace("[recovery]\n", f"[recovery]\n{storage_network.DETOURS}\n")
+    expect(storage_network.DETOURS in shown, f"setup has turned detours on: {shown}")
     lab.write("n1", "wanted.toml", shown.replace('"strip", "ceph"]', '"strip", "ceph", "self"]'))
     lab.must("n1", "inquest", "config", "push", "/etc/inquest/wanted.toml")
     ceph_fencing.await_ready(lab)
