@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import itertools
+from functools import partial
 
 import daemons
 import founding
@@ -94,9 +95,11 @@ def test_a_connection_outlives_each_network(rack: Rack) -> None:
     with powered_off_afterwards(rack):
         for node in rack.state().node_names():
             rack.must(node, "sh", "-c", "echo 2 >/proc/sys/net/ipv4/conf/all/rp_filter")
-        founding.found(rack, {}, founding.over_bond_and_ib, founding.HARDWARE_TIMING)
+        founding.found(rack, {}, founding.over_bond_and_ib, founding.RESTART_TIMING)
         recovery = f'[recovery]\nmend_bonds = true\ndetour_over = ["{BOND_PATH}", "{IB}"]\n'
         founding.agree_on(rack, "n1", lambda shown: f"{shown}\n{recovery}")
+        quicken = partial(founding.with_timing, timing=founding.HARDWARE_TIMING)
+        founding.agree_on(rack, "n1", quicken)
         for path in (IB, BOND_PATH):
             lose_network(rack, path)
         expect_nobody_condemned(rack, "n1")
