@@ -14,7 +14,6 @@ from rack import Rack
 from service_cluster import powered_off_afterwards
 from stage import on
 
-PAUSE_MAX = 3.0
 DEAD_SECONDS = 15
 #: A detour outlasts its fault by 30 s, and for longer after a stall of an emulated machine.
 RETURN_BOUND = 300.0
@@ -50,14 +49,14 @@ class Connection:
         return [*map(float, self.rack.run("n1", "cat", self.log).out.split("\n")[:-1])]
 
     def expect_short_pause(self, when: str) -> None:
-        """Since the last call."""
+        """Prints the longest since the last call. `./dev bench detours` has the goal for it."""
         count = len(self.answers())
         eventually(lambda: len(self.answers()) > count, f"{when}: the connection goes on")
         times = self.answers()[self.judged:]
         self.judged += len(times) - 1
         pause = max(later - earlier for earlier, later in itertools.pairwise(times))
         print(f"      {when}: a pause of {pause:.1f} s", flush=True)
-        expect(pause <= PAUSE_MAX, f"{when}: it pauses for {PAUSE_MAX:g} s at most: {pause:.1f}")
+        expect(pause < DEAD_SECONDS, f"{when}: it does not wait for the repair: {pause:.1f} s")
 
 
 def card_towards(rack: Rack, node: str, to: str) -> str:

@@ -105,7 +105,7 @@ def leave_lossy_leg(rack: Rack, way: str) -> None:
 def test_a_bond_leaves_a_lossy_leg(rack: Rack, way: str) -> None:
     with powered_off_afterwards(rack):
         silent_guests.build(rack)
-        found_mending(rack, HARDWARE_TIMING)
+        found_mending(rack, founding.HARDWARE_TIMING)
         silent_guests.start_client(rack, 1)
         leave_lossy_leg(rack, way)
         expect_nobody_condemned(rack, HOST)
