@@ -17,8 +17,9 @@ constexpr Duration detour_bond_size_time = std::chrono::seconds(10);
 constexpr Duration detour_trial_time = std::chrono::seconds(10);
 /// A path must have worked for this long before the traffic returns. Each relapse doubles it.
 constexpr Duration detour_hold_min = std::chrono::seconds(30);
-/// The pause after a detour that has carried nothing.
-constexpr Duration detour_rest_time = std::chrono::seconds(30);
+/// The pause after a detour that has carried nothing. The second try outlasts the peer's pause.
+constexpr Duration detour_rest_time = std::chrono::seconds(15);
+static_assert(detour_rest_time < 2 * detour_trial_time);
 constexpr int detour_doublings_max = 4;
 /// A fault is a relapse until this time after the return.
 constexpr Duration detour_relapse_time = std::chrono::minutes(10);
@@ -150,7 +151,7 @@ std::vector<DetourChange> DetourRule::step(const DetourEvidence& evidence) {
                                    evidence.now);
                 way.working.follow(passage == Passage::works, evidence.now);
             }
-            if (passage == Passage::works) way.failures = 0;
+            if (passage == Passage::works || !evidence.is_armed) way.failures = 0;
             auto next = way.over ? review(way, evidence, peer, path, *way.over)
                                  : begin(way, evidence, peer, path);
             if (!next) continue;
@@ -187,6 +188,7 @@ std::optional<DetourRule::Decision> DetourRule::review(Way& way, const DetourEvi
     const Instant now = evidence.now;
     const std::string& name = evidence.roster.path_name(path.value);
     const std::string& other = evidence.roster.path_name(over.value);
+    if (!evidence.is_armed) return Decision{std::nullopt, "the cluster only observes"};
     if (!may_stand_in(evidence, over, peer, path))
         return Decision{std::nullopt, other + " may no longer stand in"};
     const Passage beats = beats_on(evidence, over, peer);

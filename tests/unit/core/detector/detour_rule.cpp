@@ -206,10 +206,35 @@ TEST_CASE("detour: one that carries nothing goes, and later ones outlast the pee
         host.keeps_detour_for(trial);
         CHECK(host.changes.back().reason == "no traffic has passed over lan-b");
         CHECK(host.rule.has_tried_in_vain(n2, lan_a));
-        host.begins_detour_in(30s - tick);
+        host.begins_detour_in(15s - tick);
     }
     host.traffic = Passage::works;
     CHECK(host.after(5min) == "lan-b");
+    CHECK_FALSE(host.rule.has_tried_in_vain(n2, lan_a));
+}
+
+TEST_CASE("detour: ends that try at different times meet within 26 s") {
+    for (Duration lead = 1s; lead < 2min; lead += 1s) {
+        Host early = on_detour();
+        early.traffic = Passage::fails;
+        early.after(lead);
+        Host late = on_detour();
+        late.traffic = Passage::fails;
+        bool have_met = false;
+        for (Duration time = 0s; time < 26s && !have_met; time += 1s) {
+            const bool is_early_ready = early.after(1s) == "lan-b";
+            have_met = late.after(1s) == "lan-b" && is_early_ready;
+        }
+        CHECK(have_met);
+    }
+}
+
+TEST_CASE("detour: disarming forgets that one was in vain") {
+    Host host = on_detour();
+    host.traffic = Passage::fails;
+    host.keeps_detour_for(10s);
+    host.is_armed = false;
+    host.after(tick);
     CHECK_FALSE(host.rule.has_tried_in_vain(n2, lan_a));
 }
 
@@ -228,7 +253,7 @@ TEST_CASE("detour: after one that has carried nothing, the next path is tried") 
     Host host;
     host.traffic = Passage::fails;
     CHECK(host.sees("sff").after(1s) == "lan-b");
-    CHECK(host.after(40s) == "lan-c");
+    CHECK(host.after(30s) == "lan-c");
 }
 
 TEST_CASE("detour: when the stand-in fails, the traffic takes what is left") {
@@ -312,6 +337,7 @@ TEST_CASE("detour: disarming ends it at once, and so does an empty detour_over")
         host->after(1min);
         CHECK(host->changes.size() == 2);
     }
+    CHECK(disarmed.changes.back().reason == "the cluster only observes");
 }
 
 TEST_CASE("detour: a restarted daemon keeps the routes of members until their path is well") {
