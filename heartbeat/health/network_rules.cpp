@@ -4,6 +4,7 @@
 #include "heartbeat/health/rules.hpp"
 
 #include <algorithm>
+#include <cstddef>
 #include <map>
 #include <set>
 #include <string>
@@ -44,7 +45,7 @@ void check_detours(const api::Status& status, const api::Path& path, Raised& rai
                   {.subject = path.name,
                    .what = "a detour for " + path.name + " has carried nothing",
                    .cause = status.node + " has tried it towards " + end.name,
-                   .remedy = "Run `inquest doctor` on those nodes: a firewall or `rp_filter` may "
+                   .remedy = "Run `inquest doctor` at both ends: a firewall or `rp_filter` may "
                              "drop the packets. Inquest keeps trying."});
         else if (!end.detour.empty())
             raise("path-detoured",
@@ -61,7 +62,18 @@ bool is_heard_on_any_path(const api::Peer& peer) {
            });
 }
 
-/// The bus is at fault only where heartbeats pass. Elsewhere its row follows the path or the node.
+bool is_unheard_by(const api::Status& status, const std::string& peer, const std::string& path) {
+    const std::vector<std::string>& paths = status.matrix.paths;
+    const auto index = static_cast<std::size_t>(std::ranges::find(paths, path) - paths.begin());
+    const auto view = std::ranges::find(status.matrix.views, peer, &api::MatrixView::observer);
+    if (view == status.matrix.views.end() || !view->current) return false;
+    const auto row = std::ranges::find(view->rows, status.node, &api::MatrixRow::peer);
+    return row != view->rows.end() && index < row->cells.size() &&
+           row->cells[index] != PathState::fresh;
+}
+
+/// The bus is at fault only where heartbeats pass both ways. Elsewhere its row follows the path or
+/// the node.
 void check_bus(const api::Status& status, const api::Path& path, Raised& raise) {
     std::vector<std::string> down;
     Finding cause;
@@ -72,7 +84,7 @@ void check_bus(const api::Status& status, const api::Path& path, Raised& raise) 
         const api::Peer* peer = find_peer(status, end.name);
         const bool has_left = peer == nullptr || peer->verdict == Verdict::left;
         any_runs = any_runs || (!has_left && (is_up(*peer) || is_heard_on_any_path(*peer)));
-        if (end.state != PathState::fresh) continue;
+        if (end.state != PathState::fresh || is_unheard_by(status, end.name, path.name)) continue;
         raise("bus-down",
               {.subject = path.name,
                .what = "the ledger's messages do not pass on " + path.name,

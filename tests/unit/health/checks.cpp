@@ -35,6 +35,14 @@ void cut_bus(V& v, PathState heartbeats) {
     v.paths.paths[0].peers[0].state = heartbeats;
 }
 
+void cut_towards_n3(V& v) {
+    cut_bus(v, PathState::fresh);
+    v.status.matrix.paths = {"lan-a"};
+    v.status.matrix.views = {{.observer = "n3",
+                              .current = true,
+                              .rows = {{.peer = v.status.node, .cells = {PathState::silent}}}}};
+}
+
 void lose_storage(V& v, const std::string& node) {
     v.vms.vms[0].findings = {{"storage-lost", node, "reads hang", "it waits", true}};
 }
@@ -95,6 +103,7 @@ constexpr Case cases[] = {
     {[](V& v) { v.status.removed_machines = {{"n4", "cut", "confirm"}}; },
      "warning fencing of n4 [removed-machine] "},
     {[](V& v) { cut_bus(v, PathState::fresh); }, "warning bus on lan-a [bus-down] "},
+    {cut_towards_n3, "warning bus on lan-a [path-down] "},
     {[](V& v) { cut_bus(v, PathState::silent); v.n3().relayed = true; },
      "warning bus on lan-a [path-down] "},
     {[](V& v) { cut_bus(v, PathState::silent); v.lose_n3(30s); },
