@@ -21,7 +21,8 @@ void read_paths(const Section& table, const std::vector<PathConfig>& paths,
     const auto names_ip_path = [&](const Value& value, std::string_view key) {
         if (std::ranges::count(names, value.text) > 0) return true;
         table.complain(
-            value, key, value.type == Value::Type::list ? "is a list" : "names no IP path",
+            value, key,
+            value.type == Value::Type::list ? "is a list" : shown(value.text) + " is no IP path",
             fmt::format(R"(write "{}", or leave the key out)", fmt::join(names, R"(" or ")")));
         return false;
     };

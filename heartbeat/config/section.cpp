@@ -10,19 +10,18 @@
 namespace inquest::config {
 namespace {
 
-/// A person wrote it, so it may be long or odd; a complaint stays one readable line.
+bool contains(const std::vector<std::string_view>& words, std::string_view word) {
+    return std::find(words.begin(), words.end(), word) != words.end();
+}
+
+}  // namespace
+
 std::string shown(std::string_view text) {
     std::string line(text.substr(0, 60));
     std::replace_if(
         line.begin(), line.end(), [](unsigned char c) { return c < ' ' || c == 127; }, '?');
     return "\"" + line + "\"";
 }
-
-bool contains(const std::vector<std::string_view>& words, std::string_view word) {
-    return std::find(words.begin(), words.end(), word) != words.end();
-}
-
-}  // namespace
 
 Section::Section(std::string_view file, std::string where, const Value& table,
                  Complaints& complaints)

@@ -61,4 +61,7 @@ class Section {
     Complaints& complaints_;
 };
 
+/// A person wrote it, so it may be long or odd; a complaint stays one readable line.
+std::string shown(std::string_view text);
+
 }  // namespace inquest::config
