@@ -55,7 +55,10 @@ class Connection:
         times = self.answers()[self.judged:]
         self.judged += len(times) - 1
         pause = max(later - earlier for earlier, later in itertools.pairwise(times))
-        print(f"      {when}: a pause of {pause:.1f} s", flush=True)
+        # TCP skips a retransmission while the card still holds the first copy.
+        skipped = self.rack.must("n1", "nstat", "-z", "TcpExtTCPSpuriousRtxHostQueues").out
+        print(f"      {when}: a pause of {pause:.1f} s, "
+              f"{skipped.split()[-2]} retransmissions skipped", flush=True)
         expect(pause < DEAD_SECONDS, f"{when}: it does not wait for the repair: {pause:.1f} s")
 
 
