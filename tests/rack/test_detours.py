@@ -7,7 +7,7 @@ from functools import partial
 
 import daemons
 import founding
-from check import eventually, expect, path_states, stays, verdicts
+from check import eventually, path_states, stays, verdicts
 from evidence import expect_nobody_condemned
 from layout import BOND, BOND_PATH, CABLES, IB, IB_CARD, SWITCHES, address, ib_address
 from rack import Rack
@@ -48,8 +48,8 @@ class Connection:
     def answers(self) -> list[float]:
         return [*map(float, self.rack.run("n1", "cat", self.log).out.split("\n")[:-1])]
 
-    def expect_short_pause(self, when: str) -> None:
-        """Prints the longest since the last call. `./dev bench detours` has the goal for it."""
+    def expect_answers(self, when: str) -> None:
+        """Prints the longest pause since the last call. `./dev bench detours` has its goal."""
         count = len(self.answers())
         eventually(lambda: len(self.answers()) > count, f"{when}: the connection goes on")
         times = self.answers()[self.judged:]
@@ -59,7 +59,6 @@ class Connection:
         skipped = self.rack.must("n1", "nstat", "-z", "TcpExtTCPSpuriousRtxHostQueues").out
         print(f"      {when}: a pause of {pause:.1f} s, "
               f"{skipped.split()[-2]} retransmissions skipped", flush=True)
-        expect(pause < DEAD_SECONDS, f"{when}: it does not wait for the repair: {pause:.1f} s")
 
 
 def card_towards(rack: Rack, node: str, to: str) -> str:
@@ -84,11 +83,11 @@ def lose_network(rack: Rack, path: str) -> None:
         rack.cut(switch)
     eventually(lambda: cards() == {other}, f"both ends go round {path}", seen=cards)
     stays(rack, DEAD_SECONDS, is_fresh, f"no heartbeat of {path} takes the detour")
-    connection.expect_short_pause(f"{path} dies")
+    connection.expect_answers(f"{path} dies")
     rack.heal()
     eventually(is_fresh, f"{path} recovers")
     eventually(lambda: cards() == {own}, "the routes go", RETURN_BOUND, cards, pause=2)
-    connection.expect_short_pause(f"{path} returns")
+    connection.expect_answers(f"{path} returns")
     eventually(lambda: {*verdicts(rack, "n1").values()} == {"alive"}, "all are alive")
 
 

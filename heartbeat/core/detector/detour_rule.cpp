@@ -19,7 +19,7 @@ constexpr Duration detour_trial_time = std::chrono::seconds(10);
 constexpr Duration detour_hold_min = std::chrono::seconds(30);
 /// The pause after a detour that has carried nothing. The second try outlasts the peer's pause.
 constexpr Duration detour_rest_time = std::chrono::seconds(15);
-static_assert(detour_rest_time < 2 * detour_trial_time);
+static_assert(detour_trial_time < detour_rest_time && detour_rest_time < 2 * detour_trial_time);
 constexpr int detour_doublings_max = 4;
 /// A fault is a relapse until this time after the return.
 constexpr Duration detour_relapse_time = std::chrono::minutes(10);
@@ -168,11 +168,12 @@ std::optional<DetourRule::Decision> DetourRule::begin(Way& way, const DetourEvid
     if (!way.failing.since || traffic_fits(evidence, path, peer) != Passage::fails ||
         !way.failing.has_lasted(wait_for_detour(evidence, path, peer), evidence.now))
         return std::nullopt;
+    // Where only the heartbeats are missing, an attempt would slow down or break what works. The
+    // peer's first attempt may break it too, and the rest outlasts that.
+    const bool passes = evidence.traffic(path, evidence.roster.id(peer)) == Passage::works;
+    if (passes) way.rests_until = after(evidence.now, detour_rest_time);
     if (way.failures > 0 && evidence.now < way.rests_until) return std::nullopt;
-    // Where only the heartbeats are missing, an attempt would slow down or break what works.
-    if ((way.failures > 0 || is_still_unheard(evidence, path, peer)) &&
-        evidence.traffic(path, evidence.roster.id(peer)) == Passage::works)
-        return std::nullopt;
+    if (passes && is_still_unheard(evidence, path, peer)) return std::nullopt;
     const std::optional<PathId> over = stand_in(evidence, peer, path, way.failures);
     if (!over) return std::nullopt;
     const bool is_relapse =

@@ -246,7 +246,25 @@ TEST_CASE("detour: one that has broken working traffic waits until that fails") 
     host.after(10min);
     CHECK(host.changes.size() == 2);
     host.traffic = Passage::fails;
-    CHECK(host.after(tick) == "lan-b");
+    host.begins_detour_in(15s - tick);
+}
+
+TEST_CASE("detour: where either end's route breaks working traffic, both give up") {
+    for (Duration lead = 0s; lead < 1min; lead += 1s) {
+        Host early;
+        Host late;
+        early.sees("sff");
+        for (Duration time = 0s; time < 3min; time += 1s) {
+            if (time == lead) late.sees("sff");
+            const bool is_direct = early.rule.detours().empty() && late.rule.detours().empty();
+            for (Host* host : {&early, &late}) {
+                host->traffic = is_direct ? Passage::works : Passage::fails;
+                host->after(1s);
+            }
+        }
+        CHECK(early.changes.size() == 2);
+        CHECK(late.changes.size() == 2);
+    }
 }
 
 TEST_CASE("detour: after one that has carried nothing, the next path is tried") {
