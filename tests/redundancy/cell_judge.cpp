@@ -94,17 +94,19 @@ void CellJudge::judge_health(const World& world, std::size_t host) {
         part_.named_as == "trunk" && network.port_of(0, ip) == network.port_of(1, ip);
     if (is_hidden && health.findings.empty()) return;
     // Two switches are two findings, and the bond's path may be a third.
-    const auto names_switch = [&](const char* leg) {
+    const auto names_switch = [&](const char* leg, const char* name) {
         return std::ranges::any_of(health.findings, [&](const api::Item& item) {
-            return has_code(item) && item.subject == leg;
+            return item.subject == leg &&
+                   (item.what + item.cause + item.remedy).find(name) != std::string::npos;
         });
     };
-    const auto is_of_ethernet = [](const api::Item& item) {
-        return item.subject == "lan" || item.subject == "leg-a" || item.subject == "leg-b";
+    const auto is_of_ethernet = [&](const api::Item& item) {
+        return has_code(item) &&
+               (item.subject == "lan" || item.subject == "leg-a" || item.subject == "leg-b");
     };
     const bool is_right = part_.second_verb.empty()
                               ? health.findings.size() == 1 && names_part(health.findings.front())
-                              : names_switch("leg-a") && names_switch("leg-b") &&
+                              : names_switch("leg-a", "sw-a") && names_switch("leg-b", "sw-b") &&
                                     std::ranges::all_of(health.findings, is_of_ethernet);
     if (!is_right)
         objections_.insert("on " + host_name(world, host) + ", health says" + items_text(health));
