@@ -24,9 +24,11 @@ def test_the_three_ways_found_the_same_cluster(lab: Lab) -> None:
         "Create": "create", **NO_BMC, "Apply": "4", "whose watchdog": "n3", "Watchdog of": "none",
     })
     one, two, three = (agreed(lab, node)["recovery"] for node in ("n1", "n2", "n3"))
-    expect(one == two and one["power_on"] and one["on_storage_loss"] == "recover", f"{one} {two}")
+    expect(one["power_on"] and one["on_storage_loss"] == "recover", f"{one}")
+    # Only setup finds out which networks the guests share, and that decides on detours.
+    expect(two == one | {"detour_over": ["lan-a", "lan-b"]}, f"{one} {two}")
     # The wizard asks for power_on only once a node has a power device.
-    expect(three == one | {"power_on": False}, f"Enter gives the same: {three}")
+    expect(three == two | {"power_on": False}, f"Enter gives the same: {three}")
     own = tomllib.loads(lab.must("n2", "cat", "/etc/inquest/node.toml").out)
     expect(not own.keys() & {"netconsole", "migration", "web"}, f"a file opens no port: {own}")
 
