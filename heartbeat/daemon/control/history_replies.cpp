@@ -32,7 +32,7 @@ std::vector<api::Flap> flapping(const PathHistory& history, const Clocks& clocks
         all.push_back({.what = flap.subject.name,
                        .peer = flap.subject.peer,
                        .path = flap.subject.path,
-                       .up = flap.way == Way::up,
+                       .up = history.is_up(flap),
                        .changes = flap.changes + flap.held,
                        .held = flap.held,
                        .left = std::chrono::ceil<std::chrono::milliseconds>(left)});

@@ -53,6 +53,11 @@ bool Flapping::flaps(const std::string& name) const {
     return track != tracks_.end() && track->second.flap;
 }
 
+bool Flapping::is_down(const std::string& name) const {
+    const auto track = tracks_.find(name);
+    return track != tracks_.end() && track->second.way == Way::down;
+}
+
 std::vector<Flapping::Flap> Flapping::flapping() const {
     std::vector<Flap> all;
     for (const auto& [name, track] : tracks_) {

@@ -51,6 +51,7 @@ class Flapping {
     std::vector<Flap> take_calm(Instant now);
 
     bool flaps(const std::string& name) const;
+    bool is_down(const std::string& name) const;
     std::vector<Flap> flapping() const;
 
  private:

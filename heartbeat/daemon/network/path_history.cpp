@@ -24,6 +24,10 @@ std::string leg_name(const Transition& transition) {
     return fmt::format("{} of {}", fact(transition.facts, "leg"), fact(transition.facts, "bond"));
 }
 
+std::string half_name(const std::string& path, const std::string& node) {
+    return fmt::format("{} on {}", path, node);
+}
+
 /// No beats come; whether the peer's card still answers makes no difference here.
 bool is_lost(const std::string& state) {
     return state == word(PathState::silent) || state == word(PathState::frozen);
@@ -94,8 +98,13 @@ void PathHistory::heed_path(const Transition& transition) {
 std::optional<Transition> PathHistory::own_half(PathId path, Way way, const Clocks& clocks) {
     if (way == Way::down) losses_.broke(path, clocks.now);
     const std::string& name = cluster_.paths[path.value].name;
-    return went({.name = fmt::format("{} on {}", name, self_), .peer = self_, .path = name}, way,
-                clocks);
+    return went({.name = half_name(name, self_), .peer = self_, .path = name}, way, clocks);
+}
+
+bool PathHistory::is_up(const Flapping::Flap& flap) const {
+    const Subject& subject = flap.subject;
+    return flap.way == Way::up &&
+           (subject.peer == self_ || !flapping_.is_down(half_name(subject.path, self_)));
 }
 
 std::optional<Transition> PathHistory::went(const Subject& subject, Way way, const Clocks& clocks) {

@@ -33,6 +33,8 @@ class PathHistory {
 
     const JointLosses& joint_losses() const { return losses_; }
     const Flapping& flapping() const { return flapping_; }
+    /// A path to a peer is also down while this node's own half of it is.
+    bool is_up(const Flapping::Flap& flap) const;
 
  private:
     std::optional<Transition> went(const Subject& subject, Way way, const Clocks& clocks);

@@ -78,6 +78,18 @@ class Story {
 
 }  // namespace
 
+TEST_CASE("path history: a flapping path is not up while this node's half is broken") {
+    Story story;
+    story.flap("n2", "lan-a");
+    story.path("n2", "lan-a", "fresh");
+    const Flapping::Flap flap = story.history.flapping().flapping().at(0);
+    CHECK(story.history.is_up(flap));
+    story.history.own_half(PathId(0), Way::down, story.clocks());
+    CHECK_FALSE(story.history.is_up(flap));
+    story.history.own_half(PathId(0), Way::up, story.clocks());
+    CHECK(story.history.is_up(flap));
+}
+
 TEST_CASE("path history: clean restarts of a peer are no flapping") {
     Story story;
     for (int i = 0; i < 8; ++i) {
