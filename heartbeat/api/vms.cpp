@@ -96,6 +96,7 @@ void describe(Fields& field, Vm& vm) {
     field("storage", vm.storage);
     field("storage_full", vm.storage_full);
     field("awaits_order", vm.awaits_order);
+    field("has_ended", vm.has_ended);
     field("stops_with_cluster", vm.stops_with_cluster);
     field("reason", vm.reason);
     field("wanted", vm.wanted);

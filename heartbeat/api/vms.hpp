@@ -150,6 +150,7 @@ struct Vm : BriefVm {
     Word<wire::VmReason> reason{};
     bool storage_full = false;
     bool awaits_order = false;  ///< its start waits for other VMs, for a limited time
+    bool has_ended = false;     ///< its owner reports that it has no guest
 };
 
 struct HugePages {

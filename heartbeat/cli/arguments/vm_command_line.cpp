@@ -185,14 +185,15 @@ void describe_vm_file(CLI::App& vm, Command& command) {
 void describe_cluster(CLI::App& app, Command& command) {
     CLI::App* cluster = app.add_subcommand("cluster", "stop or start all guarded VMs");
     cluster->require_subcommand(1);
-    CLI::App* stop =
-        add_verb(*cluster, command, "stop", Verb::cluster_stop,
-                 "shut down all guarded VMs, and remember which ran",
-                 "They stop in the reverse of their start order, and stay off until `inquest "
-                 "cluster start`.\n"
-                 "The hosts stay on. The cluster goes on if you interrupt the command; run it "
-                 "again to wait.\n"
-                 "Without --timeout it also waits for each shutdown. See docs/chores.md.");
+    CLI::App* stop = add_verb(
+        *cluster, command, "stop", Verb::cluster_stop,
+        "shut down all guarded VMs, and remember which ran",
+        "They stop in the reverse of their start order, and stay off until `inquest "
+        "cluster start`.\n"
+        "The hosts stay on. The cluster goes on if you interrupt the command; run it "
+        "again to wait.\n"
+        "Without --timeout it also waits for each shutdown, but not for a silent\n"
+        "host or a lost quorum once no host that answers has a guest. See docs/chores.md.");
     CLI::App* start =
         add_verb(*cluster, command, "start", Verb::cluster_start,
                  "start the VMs that `cluster stop` has stopped",

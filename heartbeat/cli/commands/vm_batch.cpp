@@ -5,12 +5,14 @@
 #include "heartbeat/cli/client/asking.hpp"
 #include "heartbeat/cli/client/catching_up.hpp"
 #include "heartbeat/cli/commands/vm_steps.hpp"
+#include "heartbeat/cli/text/stop_text.hpp"
 #include "heartbeat/core/cluster/stop_order.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
 
 #include <algorithm>
 #include <functional>
 #include <limits>
+#include <optional>
 #include <utility>
 #include <vector>
 
@@ -18,6 +20,22 @@ namespace inquest::cli {
 namespace {
 
 using VmList = std::vector<api::Vm>;
+
+/// An election or the restart of a daemon is over within this time.
+constexpr const char* silence_awaited = "5s";
+
+/// Ends a `cluster stop` that waits only for silent hosts, since a battery may be running out.
+class EarlyEnd {
+ public:
+    std::optional<wire::ErrorReply> of(const api::Status& status, const api::Vms& vms) {
+        std::optional<wire::ErrorReply> end = early_end_of_stop(status, vms);
+        if (!end) patience_.renew();
+        return patience_.left() == Duration::zero() ? end : std::nullopt;
+    }
+
+ private:
+    Waiting patience_{silence_awaited};
+};
 
 /// Follows the VMs whose new target the cluster has agreed on.
 class VmBatch {
@@ -35,10 +53,16 @@ class VmBatch {
     void fail(const wire::ErrorReply& error) { exit_ = refused(error); }
 
     wire::Exit finish(Waiting& waiting) {
+        EarlyEnd early;
         while (!open_.empty()) {
             const auto reply = ask<api::Vms>(command_);
             const std::string blocker = reply ? follow(*reply, waiting) : reply.error().error.what;
-            if (open_.empty() || waiting.goes_on(blocker)) continue;
+            if (open_.empty()) break;
+            if (reply && command_.verb == Verb::cluster_stop && exit_ == wire::Exit::healthy) {
+                if (const auto end = early.of(ask_or_empty<api::Status>(command_), *reply))
+                    return refused(*end);
+            }
+            if (waiting.goes_on(blocker)) continue;
             fail(waiting.ended(what(),
                                "the cluster continues without this command; see `inquest vm list`",
                                wire::Exit::failed));
@@ -139,6 +163,14 @@ bool is_part_of(const VmBatch& batch, const api::Vm& vm) {
            !is_given_up_since(vm, 0);
 }
 
+VmBatch batch_of(const Command& command, const api::Vms& marked) {
+    VmBatch batch(command);
+    for (const api::Vm& vm : marked.vms) {
+        if (is_part_of(batch, vm)) batch.add(vm);
+    }
+    return batch;
+}
+
 void note_unguarded_guests(const api::Vms& reply) {
     std::vector<std::string> nodes;
     for (const api::Room& room : reply.rooms) {
@@ -148,32 +180,61 @@ void note_unguarded_guests(const api::Vms& reply) {
         say("note: guests that are not guarded keep running on " + listing(nodes) + "\n");
 }
 
+/// The quorum may end at any moment, as the other hosts go down. So no single request gets the
+/// whole timeout, except the last.
+Or<Agreed> agree_on_stop(const Command& command, const std::string& what, Waiting& waiting) {
+    const auto request = [&](Waiting& time) -> Or<Agreed> {
+        if (const auto behind = catch_up(command, what, time)) return tl::unexpected(*behind);
+        return agree(command, wire::ClusterTargetChange{TargetRole::stopped}, what, time);
+    };
+    EarlyEnd early;
+    for (;;) {
+        Waiting briefly(silence_awaited);
+        if (waiting.left() <= briefly.left()) return request(waiting);
+        const auto status = ask_or_empty<api::Status>(command);
+        if (status.ledger && !status.removed && !status.quorate && !status.coordinator) {
+            if (const auto end = early.of(status, ask_or_empty<api::Vms>(command)))
+                return tl::unexpected(*end);
+            waiting.goes_on("a quorum");
+        } else if (Or<Agreed> agreed = request(briefly);
+                   agreed || briefly.left() > Duration::zero()) {
+            return agreed;
+        }
+    }
+}
+
+wire::Exit stop_cluster(const Command& command) {
+    Waiting waiting(command.vm.timeout);
+    const Or<Agreed> agreed = agree_on_stop(command, "the cluster is not stopped", waiting);
+    if (!agreed) return refused(agreed.error());
+    const auto marked = ask<api::Vms>(command);
+    if (!marked) return refused(marked.error());
+    note_unguarded_guests(*marked);
+    const wire::Exit exit = batch_of(command, *marked).finish(waiting);
+    if (exit == wire::Exit::healthy && !command.json)
+        print("No guarded VM runs. `inquest cluster start` starts those that ran.\n");
+    return exit;
+}
+
+wire::Exit start_cluster(const Command& command) {
+    const std::string what = "the cluster is not started";
+    Waiting waiting(command.vm.timeout);
+    if (const auto behind = catch_up(command, what, waiting)) return refused(*behind);
+    // The start takes the marks away.
+    const auto marked = ask<api::Vms>(command);
+    const Or<Agreed> agreed =
+        agree(command, wire::ClusterTargetChange{TargetRole::running}, what, waiting);
+    if (!agreed) return refused(agreed.error());
+    if (!marked) return refused(marked.error());
+    if (agreed->news == Agreed::News::no)
+        say("note: nothing to start: `inquest cluster stop` has left no VM stopped\n");
+    return batch_of(command, *marked).finish(waiting);
+}
+
 }  // namespace
 
 wire::Exit run_cluster(const Command& command) {
-    VmBatch batch(command);
-    const std::string what =
-        batch.stops() ? "the cluster is not stopped" : "the cluster is not started";
-    Waiting waiting(command.vm.timeout);
-    if (const auto behind = catch_up(command, what, waiting)) return refused(*behind);
-    const auto before = ask<api::Vms>(command);
-    const TargetRole role = batch.stops() ? TargetRole::stopped : TargetRole::running;
-    const Or<Agreed> agreed = agree(command, wire::ClusterTargetChange{role}, what, waiting);
-    if (!agreed) return refused(agreed.error());
-    // The VMs have their marks after a stop, and before a start.
-    const auto marked = batch.stops() ? ask<api::Vms>(command) : before;
-    if (!marked) return refused(marked.error());
-    for (const api::Vm& vm : marked->vms) {
-        if (is_part_of(batch, vm)) batch.add(vm);
-    }
-    if (batch.stops())
-        note_unguarded_guests(*marked);
-    else if (agreed->news == Agreed::News::no)
-        say("note: nothing to start: `inquest cluster stop` has left no VM stopped\n");
-    const wire::Exit exit = batch.finish(waiting);
-    if (exit == wire::Exit::healthy && batch.stops() && !command.json)
-        print("No guarded VM runs. `inquest cluster start` starts those that ran.\n");
-    return exit;
+    return command.verb == Verb::cluster_stop ? stop_cluster(command) : start_cluster(command);
 }
 
 wire::Exit run_for_several_vms(const Command& command) {

@@ -238,6 +238,9 @@ api::Vm full_vm(const VmSnapshot& known, const guests::VmOverview& picture,
     full.awaits_order = std::ranges::any_of(picture.waiting, [&](const auto& one) {
         return one.vm == vm.uuid && one.blocker == placement::VmBlocker::awaits_order;
     });
+    const wire::VmStatus* seen =
+        vm.owner ? picture.view.vm(vm.owner->member, vm.uuid, picture.now) : nullptr;
+    full.has_ended = seen != nullptr && !wire::may_run(seen->state);
     if (vm.home != no_member_id) full.home = name_of(state, vm.home);
     if (may_be_migrating(state, vm)) {
         full.moving_to = name_of(state, vm.destination);

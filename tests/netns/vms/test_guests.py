@@ -129,6 +129,24 @@ def test_several_vms_and_the_cluster_are_stopped_and_started(lab: Lab) -> None:
 
 
 @needs(bound=400, **MEMBERS)
+def test_cluster_stop_waits_for_no_host_that_is_gone(lab: Lab) -> None:
+    def expect_early_end(doubt: str) -> None:
+        said = lab.run("n1", "inquest", "cluster", "stop", "--timeout", "40s")
+        expect(said.code == 3 and doubt in said.err, f"it ends before its timeout: {said}")
+
+    with guarded(lab) as guards:
+        for node, name in (("n1", "web"), ("n3", "db")):
+            guards[node].domains[name].running = True
+            lab.must(node, "inquest", "vm", "guard", name)
+        lab.must("n1", "inquest", "maintenance", "on", "n3", "--keep-vms")  # so nothing frees db
+        lab.kill("n3")
+        expect_early_end("n3 is silent, and may still run db")
+        expect(runs_at(guards, "web") == [], "the guest of the living host is off")
+        lab.kill("n2")
+        expect_early_end("no quorum")
+
+
+@needs(bound=400, **MEMBERS)
 def test_what_runs_already_goes_on_and_is_recovered(lab: Lab) -> None:
     with guarded(lab) as guards:
         guards["n3"].domains["web"].running = True

@@ -1,0 +1,78 @@
+// When `cluster stop` ends although it cannot confirm everything.
+#include "heartbeat/cli/text/stop_text.hpp"
+
+#include <doctest/doctest.h>
+
+#include <optional>
+#include <string>
+
+namespace inquest::cli::stop_text_test {
+namespace {
+
+/// As n1 sees it: n2 lives, n3 is silent and owns db, and web is stopped.
+struct Stop {
+    Stop() {
+        status.peers = {{.name = "n2", .verdict = Verdict::alive},
+                        {.name = "n3", .verdict = Verdict::suspect}};
+        reply.vms = {{{.name = "web", .state = api::VmState::stopped, .stops_with_cluster = true}},
+                     {{.name = "db",
+                       .owner = "n3",
+                       .state = api::VmState::unknown,
+                       .stops_with_cluster = true}}};
+    }
+
+    api::Vm& web() { return reply.vms.front(); }
+    wire::ErrorReply end() const {
+        return early_end_of_stop(status, reply).value_or(wire::ErrorReply{{}, wire::Exit::healthy});
+    }
+    bool waits() const { return !early_end_of_stop(status, reply); }
+
+    api::Status status{.node = "n1", .quorate = true, .ledger = true};
+    api::Vms reply{.node = "n1", .ledger = true};
+};
+
+}  // namespace
+
+TEST_CASE("cluster stop: it names the VMs of a silent host, and does not wait for them") {
+    const Stop stop;
+    CHECK(stop.end().exit == wire::Exit::degraded);
+    CHECK(stop.end().error.why == "n3 is silent, and may still run db");
+}
+
+TEST_CASE("cluster stop: it waits while a living host may have a guest") {
+    Stop stop;
+    stop.web().state = api::VmState::unknown;
+    SUBCASE("this one") { stop.web().owner = "n1"; }
+    SUBCASE("another") { stop.web().owner = "n2"; }
+    SUBCASE("one that only others hear") { stop.status.peers[1].verdict = Verdict::partitioned; }
+    SUBCASE("the target of a migration") { stop.reply.vms[1].co_owner = "n2"; }
+    SUBCASE("one that does not own it yet") { stop.web().state = api::VmState::paused; }
+    SUBCASE("inquestd does not answer") { stop.reply = {}; }
+    CHECK(stop.waits());
+    stop.status.quorate = false;
+    CHECK(stop.waits());
+}
+
+TEST_CASE("cluster stop: only with a quorum does it wait for the release of an ended guest") {
+    Stop stop;
+    stop.web().owner = "n1";
+    stop.web().state = api::VmState::stopping;
+    SUBCASE("its owner reports the end") { stop.web().has_ended = true; }
+    SUBCASE("this host has no guest at all") { stop.status.guests = RunningVms::none; }
+    CHECK(stop.waits());
+    stop.status.quorate = false;
+    CHECK(stop.end().exit == wire::Exit::degraded);
+}
+
+TEST_CASE("cluster stop: the last host says whether the VMs stay off") {
+    Stop stop;
+    stop.reply.vms.pop_back();
+    CHECK(stop.waits());
+    stop.status.quorate = false;
+    CHECK(stop.end().exit == wire::Exit::degraded);
+    stop.web().stops_with_cluster = false;
+    stop.web().wanted = TargetRole::running;
+    CHECK(stop.end().exit == wire::Exit::no_quorum);
+}
+
+}  // namespace inquest::cli::stop_text_test
