@@ -203,6 +203,15 @@ void describe(Fields& field, Advice& advice) {
     field("seconds_after", advice.seconds_after);
 }
 
+void describe(Fields& field, PlannedMove& move) {
+    field("uuid", move.uuid);
+    field("vm", move.vm);
+    field("from", move.from);
+    field("to", move.to);
+    field("from_percent", move.from_percent);
+    field("to_percent", move.to_percent);
+}
+
 void describe(Fields& field, Vms& vms) {
     field("node", vms.node);
     field("ledger", vms.ledger);
@@ -214,6 +223,7 @@ void describe(Fields& field, Vms& vms) {
     field("unguarded", vms.unguarded);
     field("forecast", vms.forecast);
     field("advice", vms.advice);
+    field("rebalance", vms.rebalance);
     field("vms", vms.vms);
 }
 

@@ -250,6 +250,17 @@ struct Advice {
     std::optional<double> seconds_after{};
 };
 
+/// A live move of `inquest vm rebalance`.
+struct PlannedMove {
+    std::string uuid{};
+    std::string vm{};
+    std::string from{};
+    std::string to{};
+    /// How much of each node's memory is in use or promised before this move.
+    std::int64_t from_percent = 0;
+    std::int64_t to_percent = 0;
+};
+
 struct Vms {
     static constexpr wire::Verb verb = wire::Verb::vms;
 
@@ -264,6 +275,7 @@ struct Vms {
     std::vector<NodeForecast> forecast{};
     std::vector<Advice> advice{};
     std::vector<Vm> vms{};
+    std::vector<PlannedMove> rebalance{};
 };
 
 /// The VM for people: "101 (web)", or its name alone.
@@ -290,6 +302,7 @@ void describe(Fields& field, FormerVm& vm);
 void describe(Fields& field, Outage& outage);
 void describe(Fields& field, NodeForecast& forecast);
 void describe(Fields& field, Advice& advice);
+void describe(Fields& field, PlannedMove& move);
 void describe(Fields& field, Vms& vms);
 
 }  // namespace inquest::api

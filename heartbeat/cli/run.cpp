@@ -234,6 +234,7 @@ wire::Exit dispatch(const Command& command) {
         case Verb::vm_start: return run_vm_start(command);
         case Verb::vm_stop: return run_vm_stop(command);
         case Verb::vm_move: return run_vm_move(command);
+        case Verb::vm_rebalance: return run_vm_rebalance(command);
         case Verb::vm_apply: return run_vm_apply(command);
         case Verb::vm_export: return run_vm_export(command);
         case Verb::cluster_stop:

@@ -211,6 +211,9 @@ inline constexpr Row catalogue[] = {
     {.code = "vm-waits-for-lease",
      .meaning = "After a power cut, a VM would wait for a lease of more than a minute.",
      .told = Told::if_armed, .at_onset = away | cut | unfenced | stuck | wrong | probed},
+    {.code = "cluster-lopsided",
+     .meaning = "One node has much more of its memory in use than another, and live moves help.",
+     .severity = Severity::advice, .settles = 1min},
 
     // VMs
     {.code = "vm-down",

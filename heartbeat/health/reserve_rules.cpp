@@ -92,6 +92,20 @@ void check_standby_starts(const Replies& replies, const std::string& node, Raise
                                     node, shell_word(name))});
 }
 
+/// `inquest vm rebalance` also evens out smaller differences.
+void check_balance(const api::Vms& vms, Raised& raise) {
+    constexpr std::int64_t lopsided_percent = 25;
+    const auto move = std::ranges::find_if(vms.rebalance, [](const api::PlannedMove& one) {
+        return one.from_percent - one.to_percent >= lopsided_percent;
+    });
+    if (move == vms.rebalance.end()) return;
+    raise("cluster-lopsided",
+          {.what = "the VMs are spread unevenly",
+           .cause = move->from + " has much more of its memory in use than " + move->to,
+           .remedy = "`inquest vm rebalance` shows live moves that even it out.",
+           .command = "inquest vm rebalance"});
+}
+
 std::set<std::string> vms_behind_long_lease(const api::Vms& vms) {
     std::set<std::string> names;
     for (const api::NodeForecast& node : vms.forecast) {
@@ -167,6 +181,7 @@ void check_reserves(const Replies& replies, Raised& raise) {
     }
     check_cover(replies, raise);
     check_long_lease(replies, raise);
+    check_balance(replies.vms, raise);
 }
 
 }  // namespace inquest::health

@@ -73,6 +73,7 @@ enum class Verb : std::uint8_t {
     vm_start,
     vm_stop,
     vm_move,
+    vm_rebalance,
     vm_apply,
     vm_export,
     cluster_stop,

@@ -156,6 +156,16 @@ void describe_move(CLI::App& vm, Command& command) {
     });
 }
 
+void describe_rebalance(CLI::App& vm, Command& command) {
+    CLI::App* rebalance = add_verb(
+        vm, command, "rebalance", Verb::vm_rebalance, "even out the nodes' memory by live moves",
+        "Shows up to ten moves that follow the rules of placement and keep room for a failover.\n"
+        "--for-real makes them one after the other, and ends at the first that fails.\n"
+        "It never restarts a guest. Run it again for further moves.");
+    rebalance->add_flag("--for-real", command.life.for_real, "make the moves");
+    add_timeout(rebalance, command.vm);
+}
+
 void describe_vm_file(CLI::App& vm, Command& command) {
     VmOptions& typed = command.vm;
     CLI::App* apply = add_verb(
@@ -235,6 +245,7 @@ void describe_vms(CLI::App& app, Command& command) {
     add_timeout(unguard, command.vm);
     describe_running(*vm, command);
     describe_move(*vm, command);
+    describe_rebalance(*vm, command);
     describe_vm_file(*vm, command);
     describe_cluster(app, command);
     CLI::App* capacity = app.add_subcommand(

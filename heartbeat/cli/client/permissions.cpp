@@ -47,6 +47,7 @@ constexpr std::array verbs_of_root{Verb::init,
                                    Verb::rdma_selftest};
 
 bool needs_root(const Command& command) {
+    if (command.verb == Verb::vm_rebalance) return command.life.for_real;
     if (command.verb != Verb::health) return std::ranges::count(verbs_of_root, command.verb) > 0;
     return command.health.action == HealthOptions::Action::mute ||
            command.health.action == HealthOptions::Action::unmute;

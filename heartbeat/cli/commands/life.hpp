@@ -44,6 +44,7 @@ wire::Exit run_vm_unguard(const Command& command);
 wire::Exit run_vm_start(const Command& command);
 wire::Exit run_vm_stop(const Command& command);
 wire::Exit run_vm_move(const Command& command);
+wire::Exit run_vm_rebalance(const Command& command);
 wire::Exit run_vm_apply(const Command& command);
 wire::Exit run_vm_export(const Command& command);
 

@@ -13,6 +13,7 @@
 #include "heartbeat/guests/shutdown_time.hpp"
 #include "heartbeat/guests/unguarded_runs.hpp"
 #include "heartbeat/guests/vm_summary.hpp"
+#include "heartbeat/placement/rebalance.hpp"
 #include "heartbeat/placement/start_order.hpp"
 #include "heartbeat/vm_options/options.hpp"
 #include "heartbeat/wire/bytes/binary_text.hpp"
@@ -348,6 +349,25 @@ std::vector<api::FormerVm> unguarded(const guests::VmOverview& picture) {
     return all;
 }
 
+/// `vms` are in the order of the state's VMs.
+std::vector<api::PlannedMove> rebalancing_moves(const guests::VmOverview& picture,
+                                                const std::vector<api::Vm>& vms) {
+    const ClusterState& state = picture.state;
+    std::set<VmUuid> running;
+    for (std::size_t vm = 0; vm < vms.size(); ++vm) {
+        if (vms[vm].state == api::VmState::running) running.insert(state.vms.list[vm].uuid);
+    }
+    std::vector<api::PlannedMove> all;
+    for (const auto& move : placement::plan_rebalance(state, picture.hosts, std::move(running)))
+        all.push_back({.uuid = wire::uuid_text(move.vm),
+                       .vm = state.vms.vm(move.vm)->name,
+                       .from = name_of(state, move.from),
+                       .to = name_of(state, move.to),
+                       .from_percent = move.from_percent,
+                       .to_percent = move.to_percent});
+    return all;
+}
+
 }  // namespace
 
 VmSnapshot vm_snapshot(const ReplyContext& k) {
@@ -408,6 +428,7 @@ std::function<api::Vms()> vms_of(const ReplyContext& k) {
         for (std::size_t vm = 0; vm < inputs.vms.size(); ++vm)
             add_unwatched(known.state, known.state.vms.list[vm], inputs.vms[vm], node,
                           reply.vms[vm].findings);
+        reply.rebalance = rebalancing_moves(seen, reply.vms);
         add_guest_names(reply.vms);
         return reply;
     };

@@ -212,3 +212,24 @@ def test_the_wizard_proposes_todays_overcommit(lab: Lab) -> None:
     expect("20 % more memory" in " ".join((done.out + done.err).split()), f"{done}")
     agreed = lab.must("n2", "inquest", "config", "show").out
     expect("overcommit_percent = 20" in agreed, agreed)
+
+
+@needs(**CLUSTER, live_moves=True)
+def test_rebalance_moves_a_guest_live(lab: Lab) -> None:
+    def planned() -> list[dict[str, str]]:
+        return list(ask(lab, "n3", "vm", "rebalance")["moves"])
+
+    for node in ("n1", "n2", "n3"):
+        own_memory(lab, node, 900, 0)
+    guard(lab, "n1", "vm1", 256, "--nodes", "n1,n2")
+    guard(lab, "n1", "vm2", 256, "--prefer", "n1")
+    move = {"vm": "vm1", "from": "n1", "to": "n2"}
+    eventually(lambda: planned() == [move], "one move evens the memory out", seen=planned)
+    said = lab.must("n2", "inquest", "vm", "rebalance")
+    expect("vm1" in said.out and "--for-real" in said.err, f"it shows the move: {said}")
+    expect(shown(lab, "n1", "vm1")["moving_to"] is None, "and does not make it")
+
+    expect(ask(lab, "n3", "vm", "rebalance", "--for-real")["moves"] == [move], "it is made")
+    expect_at(lab, "vm1", "n2")
+    stays(lab, 2, lambda: planned() != [], "nothing is left to move")
+    expect_no_twins(lab)

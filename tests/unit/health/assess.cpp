@@ -75,6 +75,13 @@ TEST_CASE("health: repeated failed starts count against their node") {
     CHECK(view.after().list.findings.empty());
 }
 
+TEST_CASE("health: a small difference in memory is no reason to advise a rebalance") {
+    NodeView view;
+    view.vms.rebalance = {{.vm = "101", .from = "n3", .to = "n1", .from_percent = 24}};
+    view.after();
+    CHECK(view.after(1h).list.advice.empty());
+}
+
 TEST_CASE("health: the first message goes at once only where the wait is over a minute") {
     NodeView view;
     Mailbox mailbox;

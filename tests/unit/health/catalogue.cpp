@@ -86,6 +86,7 @@ const std::map<std::string_view, void (*)(V&)> faults{
     {"standby-no-storage", [](V& v) { v.vms.rooms[1].lost_storages = {"/srv (reads hang)"}; }},
     {"standby-fails-starts", [](V& v) { v.fail_start_on_n2(); v.fail_start_on_n2(); }},
     {"vm-waits-for-lease", [](V& v) { v.vms.forecast[2].long_lease_vms = {"101"}; }},
+    {"cluster-lopsided", [](V& v) { v.vms.rebalance = {{"", "101", "n3", "n1", 60, 35}}; }},
     {"storage-uncovered", [](V& v) { v.vms.vms[0].uncovered = {"rbd:fast"}; }},
     {"vm-down", [](V& v) { v.vm().state = VmState::waiting; v.vm().down = 5min; }},
     {"vm-failed", [](V& v) { v.vm().state = VmState::failed; }},
