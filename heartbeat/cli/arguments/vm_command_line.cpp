@@ -17,8 +17,9 @@ std::string name_problem(const std::string& typed) { return typed.empty() ? "nam
 
 const CLI::Validator is_named(name_problem, "", "node");
 
-void add_name(CLI::App* verb, VmOptions& typed) {
-    verb->add_option("name", typed.name, "the VM's name; on Proxmox VE also its ID")->required();
+CLI::Option* add_name(CLI::App* verb, VmOptions& typed) {
+    return verb->add_option("name", typed.name, "the VM's name; on Proxmox VE also its ID")
+        ->required();
 }
 
 /// CLI11 would take a further name in brackets for a list of other VMs.
@@ -92,6 +93,30 @@ void describe_guard(CLI::App& vm, Command& command) {
     for (const vm_options::Option& row : vm_options::all_options())
         check_usage(*add_vm_flag(*guard, row, typed.patch)->type_name(row.value_name), row);
     add_timeout(guard, typed);
+}
+
+void describe_unguard(CLI::App& vm, Command& command) {
+    VmOptions& typed = command.vm;
+    CLI::App* unguard = add_verb(
+        vm, command, "unguard", Verb::vm_unguard,
+        "stop guarding a VM and leave it to the hypervisor",
+        "Run this on the VM's node, where the VM keeps running, or on any node after\n"
+        "`inquest vm stop`. One node keeps its libvirt definition. The others undefine theirs\n"
+        "and save the XML; disks, NVRAM and TPM state stay.");
+    CLI::Option* name = add_name(unguard, typed)->required(false);
+    unguard
+        ->add_option("--keep-on", typed.keep_on,
+                     "the node that keeps a stopped VM (default: this one)")
+        ->type_name("NODE")
+        ->check(is_named);
+    unguard->add_flag("--all", typed.all, "every guarded VM; root's ssh reaches their nodes")
+        ->excludes(name)
+        ->excludes("--keep-on");
+    add_timeout(unguard, typed);
+    unguard->callback([&command, name] {
+        if (name->count() == 0 && !command.vm.all) throw CLI::RequiredError("name");
+        command.verb = Verb::vm_unguard;
+    });
 }
 
 void describe_running(CLI::App& vm, Command& command) {
@@ -230,19 +255,7 @@ void describe_vms(CLI::App& app, Command& command) {
         add_verb(*vm, command, "show", Verb::vm_show, "show the details of one VM", "");
     add_name(show, command.vm);
     describe_guard(*vm, command);
-    CLI::App* unguard = add_verb(
-        *vm, command, "unguard", Verb::vm_unguard,
-        "stop guarding a VM and leave it to the hypervisor",
-        "Run this on the VM's node, where the VM keeps running, or on any node after\n"
-        "`inquest vm stop`. One node keeps its libvirt definition. The others undefine theirs\n"
-        "and save the XML; disks, NVRAM and TPM state stay.");
-    add_name(unguard, command.vm);
-    unguard
-        ->add_option("--keep-on", command.vm.keep_on,
-                     "the node that keeps a stopped VM (default: this one)")
-        ->type_name("NODE")
-        ->check(is_named);
-    add_timeout(unguard, command.vm);
+    describe_unguard(*vm, command);
     describe_running(*vm, command);
     describe_move(*vm, command);
     describe_rebalance(*vm, command);

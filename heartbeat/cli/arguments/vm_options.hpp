@@ -13,6 +13,7 @@ struct VmOptions {
     std::map<std::string, std::string> patch;  ///< guard: as in wire::VmGuardChange
     std::string to;                            ///< move: the node
     std::string keep_on;                       ///< unguard: the node that keeps its definition
+    bool all = false;                          ///< unguard
     bool override_veto = false;                ///< start: though it gives signs of life elsewhere
     bool discard_drift = false;                ///< start: although it has drifted
     bool live = false;                         ///< every command that moves VMs: never restart one

@@ -3,14 +3,19 @@
 #include "heartbeat/cli/client/agreeing.hpp"
 #include "heartbeat/cli/client/asking.hpp"
 #include "heartbeat/cli/client/catching_up.hpp"
+#include "heartbeat/cli/client/confirming.hpp"
 #include "heartbeat/cli/commands/life.hpp"
 #include "heartbeat/cli/commands/proxmox_buttons.hpp"
 #include "heartbeat/cli/commands/vm_steps.hpp"
+#include "heartbeat/cli/remote/members.hpp"
 #include "heartbeat/cli/text/vm_text.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
+#include <unistd.h>
 #include <utility>
 
 namespace inquest::cli {
@@ -106,6 +111,59 @@ std::string order_warning(const Command& command) {
     return text;
 }
 
+/// By name. A node that cannot be reached is tried only once.
+using ReachedNodes = std::map<std::string, Or<remote::Host>>;
+
+/// Only its owner can give up a VM that runs. False after a refusal, which is printed.
+bool unguard_on_its_node(const Command& command, ReachedNodes& nodes) {
+    await_arrival(command);
+    const auto reply = ask_or_empty<api::Vms>(command);
+    const api::Vm* vm = find_vm(reply, command.vm.name);
+    const std::string owner = vm == nullptr ? reply.node : vm->owner.value_or(reply.node);
+    if (owner == reply.node) {
+        const Or<Agreed> agreed = unguard_vm(command);
+        if (!agreed) refused(agreed.error());
+        return agreed.has_value();
+    }
+    if (!nodes.contains(owner)) {
+        const auto& host = nodes.emplace(owner, remote::reach_member(command, owner)).first->second;
+        if (!host) refused(host.error());
+    }
+    const Or<remote::Host>& host = nodes.at(owner);
+    if (!host) return false;
+    const remote::Words words{
+        "inquest", "vm", "unguard", "--timeout=" + command.vm.timeout, "--", command.vm.name};
+    const auto exit = remote::run_attached(*host, words, STDERR_FILENO);
+    if (!exit) refused(exit.error().refusal);
+    return exit == wire::Exit::healthy;
+}
+
+wire::Exit unguard_all(Command command) {
+    const std::string what = "no VM is unguarded";
+    Waiting waiting(command.vm.timeout);
+    if (const auto behind = catch_up(command, what, waiting)) return refused(*behind);
+    const auto reply = ask<api::Vms>(command);
+    if (!reply) return refused(reply.error());
+    if (!reply->vms.empty() && !may_go_on("Unguard all VMs, and forget their options?"))
+        return refused(what, "you have declined", "`inquest vm export` saves the options");
+    ReachedNodes nodes;
+    std::vector<std::string> unguarded;
+    std::vector<std::string> left;
+    for (const api::Vm& vm : reply->vms) {
+        command.vm.name = exact_name(vm);
+        if (unguard_on_its_node(command, nodes))
+            unguarded.push_back(vm.name);
+        else
+            left.push_back(label(vm));
+    }
+    if (!left.empty())
+        return refused("not all VMs are unguarded", "it failed for " + listing(left),
+                       "correct the cause above, or run the command on their nodes");
+    print(command.json ? line({{"vms", unguarded}}) + "\n"
+                       : "No VM is guarded. Those that ran keep running.\n");
+    return wire::Exit::healthy;
+}
+
 }  // namespace
 
 Or<Agreed> unguard_vm(const Command& command) {
@@ -127,6 +185,7 @@ Or<Agreed> unguard_vm(const Command& command) {
 }
 
 wire::Exit run_vm_unguard(const Command& command) {
+    if (command.vm.all) return unguard_all(command);
     const std::string& name = command.vm.name;
     const std::string what = name + " is not unguarded";
     Waiting catching_up(command.vm.timeout);

@@ -14,6 +14,7 @@ from guests import await_boot, expect_no_twins, hosts, ticks
 from lab_steps.moving import TRICKLE, come_in
 from lab_steps.setup import scripted
 from laboratory import Lab
+from sshd import Sshd
 from ticker import last_tick
 
 CLUSTER: dict[str, Any] = {"nodes": 3, "vms": 2, "members": "ledger"}
@@ -215,7 +216,7 @@ def test_the_wizard_proposes_todays_overcommit(lab: Lab) -> None:
 
 
 @needs(**CLUSTER, live_moves=True)
-def test_rebalance_moves_a_guest_live(lab: Lab) -> None:
+def test_rebalance_moves_a_guest_live_and_all_are_unguarded(lab: Lab) -> None:
     def planned() -> list[dict[str, str]]:
         return list(ask(lab, "n3", "vm", "rebalance")["moves"])
 
@@ -232,4 +233,14 @@ def test_rebalance_moves_a_guest_live(lab: Lab) -> None:
     expect(ask(lab, "n3", "vm", "rebalance", "--for-real")["moves"] == [move], "it is made")
     expect_at(lab, "vm1", "n2")
     stays(lab, 2, lambda: planned() != [], "nothing is left to move")
+
+    ssh = Sshd(lab)
+    ssh.stop("n2")
+    said = lab.run("n1", "inquest", "vm", "unguard", "--all")
+    expect(said.code == 1 and "it failed for vm1:" in said.err, f"n2 is not reached: {said}")
+    ssh.start("n2")
+    expect(ask(lab, "n1", "vm", "unguard", "--all") == {"vms": ["vm1"]}, "now it is")
+    expect(ask(lab, "n2", "vm", "list")["vms"] == [], "no VM is guarded")
+    expect_at(lab, "vm1", "n2")
+    expect_at(lab, "vm2", "n1")
     expect_no_twins(lab)

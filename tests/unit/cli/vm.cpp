@@ -84,6 +84,14 @@ TEST_SUITE("cli vm") {
         }
     }
 
+    TEST_CASE("unguard takes a name or --all") {
+        CHECK(parse_command({"vm", "unguard", "--all"})->verb == Verb::vm_unguard);
+        CHECK_FALSE(parse_command({"vm", "unguard", ""})->vm.all);
+        CHECK_FALSE(parse_command({"vm", "unguard"}).has_value());
+        CHECK_FALSE(parse_command({"vm", "unguard", "web", "--all"}).has_value());
+        CHECK_FALSE(parse_command({"vm", "unguard", "--all", "--keep-on", "n2"}).has_value());
+    }
+
     TEST_CASE("--keep-on needs a name") {
         CHECK(parse_command({"vm", "unguard", "web", "--keep-on", "n2"}).has_value());
         CHECK_FALSE(parse_command({"vm", "unguard", "web", "--keep-on", ""}).has_value());
