@@ -29,12 +29,15 @@ class EarlyEnd {
  public:
     std::optional<wire::ErrorReply> of(const api::Status& status, const api::Vms& vms) {
         std::optional<wire::ErrorReply> end = early_end_of_stop(status, vms);
-        if (!end) patience_.renew();
+        if (!std::exchange(is_counting_, end.has_value())) patience_.renew();
         return patience_.left() == Duration::zero() ? end : std::nullopt;
     }
+    /// Time without a reply does not count: a daemon that has just started hears nobody yet.
+    void interrupt() { is_counting_ = false; }
 
  private:
     Waiting patience_{silence_awaited};
+    bool is_counting_ = false;
 };
 
 /// Follows the VMs whose new target the cluster has agreed on.
@@ -58,6 +61,7 @@ class VmBatch {
             const auto reply = ask<api::Vms>(command_);
             const std::string blocker = reply ? follow(*reply, waiting) : reply.error().error.what;
             if (open_.empty()) break;
+            if (!reply) early.interrupt();
             if (reply && command_.verb == Verb::cluster_stop && exit_ == wire::Exit::healthy) {
                 if (const auto end = early.of(ask_or_empty<api::Status>(command_), *reply))
                     return refused(*end);
@@ -196,10 +200,11 @@ Or<Agreed> agree_on_stop(const Command& command, const std::string& what, Waitin
             if (const auto end = early.of(status, ask_or_empty<api::Vms>(command)))
                 return tl::unexpected(*end);
             waiting.goes_on("a quorum");
-        } else if (Or<Agreed> agreed = request(briefly);
-                   agreed || briefly.left() > Duration::zero()) {
-            return agreed;
+            continue;
         }
+        Or<Agreed> agreed = request(briefly);
+        if (agreed || briefly.left() > Duration::zero()) return agreed;
+        early.interrupt();
     }
 }
 
