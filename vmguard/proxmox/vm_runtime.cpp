@@ -21,6 +21,14 @@ std::optional<Error> run_qmp(const std::string& id, const char* command) {
     return Error{done.error()};
 }
 
+/// As Proxmox's Start during a backup. QEMU then looks like that of a stopped VM's backup, so the
+/// flags make the guard resume it even if the next step fails.
+std::optional<Error> reset(LocalGuest& guest, const std::string& id) {
+    if (!guest.set(Flag::restarting_backup) || !guest.set(Flag::interruption))
+        return Error{"/run is not writable"};
+    return run_qmp(id, "system_reset");
+}
+
 class VmRuntime final : public Runtime {
  public:
     const GuestKind& kind() const override { return vm_kind; }
@@ -67,6 +75,9 @@ class VmRuntime final : public Runtime {
         HostGuest guest(context, id);
         const std::string status = guest.status();
         if (auto refusal = refusal_to_resume(guest, status)) return refusal;
+        if (status == "shutdown") {
+            if (auto error = reset(guest, id)) return error;
+        }
         std::optional<Error> error = run_qmp(id, status == "suspended" ? "system_wakeup" : "cont");
         if (!error) note_resume(guest);
         return error;

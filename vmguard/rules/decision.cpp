@@ -44,7 +44,8 @@ Decision on_lease_lost(const LocalVm& vm) {
             // A pause cannot stop a start, a migration, a backup's guest that Start resumes, or a
             // suspended guest that may wake by itself.
             if (!vm.is_active() || vm.in<phase::Migrating>() || vm.actual->needs_co_owner ||
-                vm.actual->is_backup || vm.actual->run_state == RunState::suspended)
+                vm.actual->is_backup || vm.actual->is_kept_for_backup ||
+                vm.actual->run_state == RunState::suspended)
                 return power_off(why);
             if (vm.actual->run_state != RunState::running) break;
             decision.action = VmAction::pause;

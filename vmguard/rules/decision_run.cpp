@@ -185,6 +185,15 @@ Decision with_health_remedy(Decision decision, HealthRemedy remedy) {
     return decision;
 }
 
+/// The end of its QEMU would fail the backup. The hypervisor ends it afterwards, unless it runs.
+Decision spare_backup(const LocalVm& vm) {
+    if (vm.desired->stays_off && is_expected_to_run(vm.phase))
+        return {.state = State::stopping, .why = "its guest is off, and its backup goes on"};
+    return {.state = State::starting,
+            .why = "its guest has powered off during a backup",
+            .action = VmAction::resume};
+}
+
 /// True if a container needs a new mapping of its images, and could start again at once.
 bool needs_new_mapping(const LocalVm& vm, const HostContext& host, const VmContext& context) {
     return context.restart_reason == domain::container_restart_reason && vm.is_active() &&
@@ -214,6 +223,7 @@ bool awaits_resume(const LocalVm& vm) {
 Decision keep_running(const LocalVm& vm, const HostContext& host) {
     if (auto decision = accept_incoming_copy(vm)) return *decision;
     const RunState run_state = vm.actual->run_state;
+    if (run_state == RunState::crashed && vm.actual->is_kept_for_backup) return spare_backup(vm);
     if (run_state == RunState::crashed)
         return {.state = State::stopping, .why = "it has crashed", .action = VmAction::destroy};
     if (run_state == RunState::io_error && vm.storage.blocklisted >= blocklist_checks)

@@ -112,6 +112,9 @@ struct ListedVm {
     bool is_storage_full = false;             ///< a disk of `storage` has no space left
     bool has_job = false;                     ///< a backup, a snapshot or the like is under way
     bool is_backup = false;  ///< its QEMU serves the backup of a stopped VM; no guest has begun
+    /// With `crashed`: its guest has powered off, and a backup still reads from its QEMU. `resume`
+    /// boots the guest in that QEMU.
+    bool is_kept_for_backup = false;
 
     friend bool operator==(const ListedVm&, const ListedVm&) = default;
 };

@@ -117,6 +117,13 @@ bool is_inherited_start(const LocalVm& vm, const ListedVm& seen, bool was_so) {
     return (seen.is_halted || seen.is_silent) && !seen.migration && (was_so || is_first_sight);
 }
 
+/// True if a guest that had powered off has booted again in the same QEMU.
+bool has_booted_in_place(const LocalVm& vm, const ListedVm& seen) {
+    return vm.actual && vm.actual->is_kept_for_backup && !seen.is_kept_for_backup &&
+           seen.pid == vm.actual->pid && seen.run_state != RunState::crashed &&
+           seen.end != End::shut_down;
+}
+
 std::string fault_text(ListedVm::Fault fault) {
     return fault == ListedVm::Fault::panic ? "its guest panicked" : "its watchdog expired";
 }
@@ -182,6 +189,10 @@ void Reconciler::observe(Entry& entry, const Listing& listing, const Clocks& now
         if (is_active(actual->run_state) && actual->pid != 0)
             entry.is_start_lost = is_inherited_start(vm, *actual, entry.is_start_lost);
         if (vm.actual && vm.actual->pid != actual->pid) entry.health.reset();
+        if (actual->is_kept_for_backup) entry.health.reset();
+        // With stay-off a person has started it, and this report would stop it.
+        if (has_booted_in_place(vm, *actual) && vm.desired && !vm.desired->stays_off)
+            report(vm, What::shut_down, "it was shut down from inside", now);
         if (is_active(actual->run_state) || actual->fault != ListedVm::Fault::none)
             entry.fault = actual->fault;
     }

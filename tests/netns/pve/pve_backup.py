@@ -3,6 +3,7 @@ An archive has only the VM's settings."""
 
 from __future__ import annotations
 
+import fcntl
 import json
 import subprocess
 import sys
@@ -10,7 +11,7 @@ import time
 import uuid
 from pathlib import Path
 
-from pve_node import Refused, change, conf_file, load, locked, pid_of, qmp, save
+from pve_node import BACKUP_HANDLE, Refused, change, conf_file, load, locked, pid_of, qmp, save
 from pve_power import Options, stop, unlocked, vm_start
 
 
@@ -24,11 +25,18 @@ def archive(vm: str, was_running: bool, was_paused: bool) -> None:
     Path(f"/var/lib/vz/vzdump-qemu-{vm}").write_text(json.dumps(load(vm) | {"lock": ""}))
     if not pid_of(vm):
         vm_start(vm, {"skiplock": "1", "paused": "1"})
-    if was_running and not was_paused:
-        qmp(vm, "cont")
-    time.sleep(3)
-    if qmp(vm, "query-status")["status"] == "prelaunch" and not was_running:
-        stop(vm, {"skiplock": "1"})
+    qemu = pid_of(vm)
+    with open(BACKUP_HANDLE.format(vm), "a") as handle:
+        fcntl.flock(handle, fcntl.LOCK_EX)
+        if was_running and not was_paused:
+            qmp(vm, "cont")
+        time.sleep(3)
+        while Path("/run/hold-backup").exists():  # for tests
+            time.sleep(0.05)
+        if pid_of(vm) != qemu:
+            raise Refused(f"VM {vm} not running")
+        if qmp(vm, "query-status")["status"] == "prelaunch" and not was_running:
+            stop(vm, {"skiplock": "1"})
 
 
 def backup(vm: str, options: Options) -> None:

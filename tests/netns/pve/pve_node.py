@@ -17,6 +17,8 @@ NODE = socket.gethostname()
 PVE = Path("/etc/pve")
 RUN = Path("/run/qemu-server")
 SSH_PORT = 22
+#: vzdump locks this file of a VM, in place of its connection to qmeventd.
+BACKUP_HANDLE = "/run/qemu-server/{}.backup"
 #: `pct` has the files and locks of containers, and every other program those of VMs.
 IS_PCT = Path(sys.argv[0]).name == "pct"
 

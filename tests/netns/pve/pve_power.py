@@ -145,6 +145,8 @@ def launch(vm: str, conf: Options, options: Options) -> None:
 def start_under_lock(vm: str, options: Options) -> None:
     lock = load(vm, options.get("migratedfrom", NODE)).get("lock")
     if lock == "backup" and pid_of(vm):  # the guest begins in the backup's QEMU, without a hook
+        if qmp(vm, "query-status")["status"] == "shutdown":
+            qmp(vm, "system_reset")
         qmp(vm, "cont")
         return
     is_hibernated = lock == "suspended"

@@ -100,6 +100,45 @@ TEST_CASE("no crash: a guest that the guard ends after its panic has crashed") {
     CHECK(node.reports() == std::vector{What::crashed});
 }
 
+TEST_CASE("no crash: a guest that powers off during its backup boots in the same QEMU") {
+    Owner node;
+    node.has_backup = true;
+    node.run_state = RunState::crashed;
+    node.settle();
+    CHECK(node.done == std::vector{VmAction::resume});
+    CHECK(node.reports() == std::vector{What::shut_down});
+}
+
+TEST_CASE("no crash: with stay-off the QEMU of a backup is left alone") {
+    Owner node;
+    node.adjust = [](wire::DesiredVm& duty) { duty.stays_off = true; };
+    node.wait(1s);
+    node.has_backup = true;
+    node.run_state = RunState::crashed;
+    node.wait(10min);
+    CHECK(node.seen().state == wire::VmState::stopping);
+    SUBCASE("the backup ends") {
+        node.ends(End::shut_down);
+        CHECK(node.reports() == std::vector{What::shut_down});
+    }
+    SUBCASE("a person starts the guest") {
+        node.run_state = RunState::running;
+        node.settle();
+        CHECK(node.reports().empty());
+    }
+    CHECK(node.done.empty());
+}
+
+TEST_CASE("no crash: without a lease the QEMU of a backup ends, since Start could boot its guest") {
+    Owner node;
+    node.when_isolated = wire::WhenIsolated::pause;
+    node.say(Goal::run, 4, 0s);
+    node.has_backup = true;
+    node.run_state = RunState::crashed;
+    node.settle();
+    CHECK(node.done == std::vector{VmAction::destroy});
+}
+
 TEST_CASE("no crash: a running VM keeps no saved memory of an earlier run") {
     Owner node;
     node.end = End::saved;

@@ -238,6 +238,26 @@ TEST_CASE("proxmox: a departing QEMU that does not answer holds its guest still"
     CHECK_FALSE(guest.listed().is_halted);
 }
 
+TEST_CASE("proxmox: only a backup keeps the QEMU of a guest that has powered off") {
+    FakeGuest guest;
+    guest.file.lock = "backup";
+    guest.qemu = "shutdown";
+    CHECK_FALSE(guest.listed().is_kept_for_backup);  // qmeventd may yet end it
+    guest.time += 3s;
+    CHECK(guest.listed().is_kept_for_backup);
+    guest.qemu = "";  // the backup has the monitor
+    CHECK(guest.listed().run_state == State::crashed);
+    guest.qemu = "shutdown";
+    SUBCASE("the backup has ended") { guest.file.lock.clear(); }
+    SUBCASE("another task") { guest.file.lock = "snapshot"; }
+    SUBCASE("the guest runs again") { guest.qemu = "running"; }
+    SUBCASE("a backup in stop mode has shut it down") {
+        guest.has_task = true;
+        guest.set(Flag::announced_stop);
+    }
+    CHECK_FALSE(guest.listed().is_kept_for_backup);
+}
+
 TEST_CASE("proxmox: only the owner with a lease gets a permit") {
     FakeGuest guest;
     SUBCASE("no lease") { guest.has_lease = false; }

@@ -69,6 +69,8 @@ class GuardWorld {
         if (run_state) listing.vms[0].is_start_waiting = is_start_waiting;
         if (run_state) listing.vms[0].needs_co_owner = needs_co_owner;
         if (run_state) listing.vms[0].interrupted = interrupted;
+        if (run_state == ListedVm::RunState::crashed)
+            listing.vms[0].is_kept_for_backup = has_backup;
         reconciler.receive_listing(listing, now());
     }
 
@@ -173,6 +175,7 @@ class GuardWorld {
     bool is_start_waiting = false;
     bool needs_co_owner = false;
     bool interrupted = false;
+    bool has_backup = false;  ///< `crashed` then means that the guest has powered off
     wire::Sharing sharing = wire::Sharing::none;
     ListedVm::Fault fault = ListedVm::Fault::none;
     HealthCheck checked;  ///< last

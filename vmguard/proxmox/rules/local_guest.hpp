@@ -56,7 +56,7 @@ enum class Flag : std::uint8_t {
     admission,          ///< an incoming migration is admitted, and its QEMU has not been seen yet
     orphan,             ///< the last guard has left a permit, so a qm may still be starting it
     unfiled,            ///< it was started without a quorum, so its file has yet to follow
-    restarting_backup,  ///< its QEMU belongs to a backup in stop mode, which resumes the guest
+    restarting_backup,  ///< its guest is about to boot in the QEMU of a backup
     announced_stop,     ///< the hook has written the TaskRecord of a stop
     seen_unlocked,      ///< this boot has seen its file without a lock of this node
 };
