@@ -10,6 +10,7 @@
 
 #include <atomic>
 #include <condition_variable>
+#include <filesystem>
 #include <functional>
 #include <map>
 #include <memory>
@@ -40,7 +41,8 @@ std::string id_of(const VmUuid& uuid);
 class Context {
  public:
     using Log = std::function<void(const std::string&)>;
-    explicit Context(Log logged) : log(std::move(logged)) {}
+    explicit Context(Log logged, std::filesystem::path run = {})
+        : log(std::move(logged)), run_folder(std::move(run)) {}
 
     struct View {
         Survey cluster;  ///< the last one that could be read
@@ -80,6 +82,7 @@ class Context {
     }
 
     const Log log;
+    const std::filesystem::path run_folder;  ///< it has the socket of inquestd
     QmPool qm_pool;
     std::atomic<bool> is_shutting_down = false;  ///< the machine
 

@@ -96,7 +96,7 @@ class ProxmoxHypervisor final : public vmguard::Hypervisor {
                       const std::filesystem::path& etc, const std::filesystem::path& run_folder,
                       Context::Log log)
         : callbacks_(std::move(callbacks)),
-          context_(std::make_shared<Context>(std::move(log))),
+          context_(std::make_shared<Context>(std::move(log), run_folder)),
           stories_(std::make_shared<StoryTasks>(run_folder)),
           certificate_(std::make_shared<PageCertificate>(etc)),
           lanes_(io) {

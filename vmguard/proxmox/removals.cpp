@@ -5,6 +5,7 @@
 #include "vmguard/proxmox/config/protection.hpp"
 #include "vmguard/proxmox/originals.hpp"
 #include "vmguard/proxmox/refusals.hpp"
+#include "vmguard/proxmox/restores.hpp"
 #include "vmguard/proxmox/runtime.hpp"
 #include "vmguard/proxmox/task.hpp"
 
@@ -46,8 +47,9 @@ Keys poll_guests(const Context& context, const std::set<std::string>& filed) {
 
 /// Holds `lock` until the assertion is gone, but no longer than qm waits for it.
 void unguard_under(Descriptor lock, const Context& context, const std::string& id) {
-    Task task({"inquest", "vm", "unguard", id, "--timeout", "10s"});
     const Instant end = boot_now() + removal_hold_max;
+    remember_removal(context, id);
+    Task task({"inquest", "vm", "unguard", id, "--timeout", "10s"});
     while (lock.is_open() && boot_now() < end && asserted_ids().contains(id))
         std::this_thread::sleep_for(removal_poll_pause);
     lock = Descriptor();

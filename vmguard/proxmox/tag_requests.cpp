@@ -37,10 +37,13 @@ std::optional<Error> save_tag_request(const std::string& id) {
 }
 
 /// Returns once this guard knows the result, so that no request is made twice.
-TaskOutcome run_tag_command(const Context& context, const std::string& id, TagEdit edit) {
+TaskOutcome run_tag_command(const Context& context, const std::string& id, TagEdit edit,
+                            const std::vector<std::string>& options = {}) {
     const bool guards = edit == TagEdit::added;
-    Task task(
-        {"inquest", "vm", guards ? "guard" : "unguard", id, "--timeout", tag_command_timeout});
+    std::vector<std::string> words{"inquest", "vm",        guards ? "guard" : "unguard",
+                                   id,        "--timeout", tag_command_timeout};
+    words.insert(words.end(), options.begin(), options.end());
+    Task task(words);
     if (auto error = task.finish()) return {error};
     const Instant end = boot_now() + 5s;
     while (context.desired_of(id).has_value() != guards && boot_now() < end)
@@ -55,22 +58,6 @@ bool is_newly_tagged(const Survey& cluster, const Guest& guest) {
            (lock.empty() || lock == "suspended") && tag_edit_of(guest.settings) == TagEdit::added;
 }
 
-/// Users often start a guest just as they tag it. The hook script comes first and the lock covers
-/// the command, so that a start is either seen by the command or asks the guard.
-TaskOutcome guard_tagged(Context& context, const Survey& cluster, const std::string& id) {
-    const auto hook = hook_with(value_of(cluster.guest(id).settings, "hookscript"));
-    if (!hook)
-        return {
-            Error{"Inquest cannot chain its hook script; use only letters, digits, `.`, `_` "
-                  "and `-` in that name"}};
-    if (auto error = install_chain(*hook)) return {error};
-    if (auto error = set_keys(cluster, id, {"--hookscript", *hook})) return {error};
-    if (auto error = save_tag_request(id)) return {error};
-    const Descriptor lock = lock_guest(cluster.guest(id).kind(), id, 1min);
-    if (!lock.is_open()) return {Error{"another task works on it; add the tag again afterwards"}};
-    return run_tag_command(context, id, TagEdit::added);
-}
-
 std::vector<std::string> newly_tagged_ids(const Survey& cluster) {
     std::vector<std::string> ids;
     for (const auto& [id, guest] : cluster.guests) {
@@ -80,6 +67,32 @@ std::vector<std::string> newly_tagged_ids(const Survey& cluster) {
 }
 
 }  // namespace
+
+/// Users often start a guest just as they tag it. The hook script comes first and the lock covers
+/// the command, so that a start is either seen by the command or asks the guard.
+TaskOutcome request_guarding(Context& context, const Survey& cluster, const std::string& id,
+                             Origin origin, const std::vector<std::string>& options) {
+    Keys settings = cluster.guest(id).settings;
+    const std::string script = value_of(settings, "hookscript");
+    const auto hook = has_our_hook(settings) ? std::optional(script) : hook_with(script);
+    if (!hook)
+        return {
+            Error{"Inquest cannot chain its hook script; use only letters, digits, `.`, `_` "
+                  "and `-` in that name"}};
+    if (auto error = install_chain(*hook)) return {error};
+    // The guest keeps its `onboot` until it is guarded.
+    settings.erase("onboot");
+    if (auto error = protect(cluster, id, settings)) return {error};
+    if (auto error = origin == Origin::tag ? save_tag_request(id) : std::nullopt) return {error};
+    const Descriptor lock = lock_guest(cluster.guest(id).kind(), id, 1min);
+    if (!lock.is_open()) return {Error{"another task works on it; guard it afterwards"}};
+    return run_tag_command(context, id, TagEdit::added, options);
+}
+
+bool is_guarded_by_tag(const std::string& id) {
+    std::error_code ignored;
+    return std::filesystem::exists(tag_request_file(id), ignored);
+}
 
 void guard_next_tagged(Context& context) {
     const std::vector<std::string> ids = context.with_survey(newly_tagged_ids);
@@ -91,7 +104,7 @@ void guard_next_tagged(Context& context) {
         const Surveyed cluster = context.read();
         if (!cluster || !is_newly_tagged(*cluster, cluster->guest(id))) continue;
         if (!lock_guest(cluster->guest(id).kind(), id, {}).is_open()) continue;
-        const TaskOutcome outcome = guard_tagged(context, *cluster, id);
+        const TaskOutcome outcome = request_guarding(context, *cluster, id, Origin::tag, {});
         log_task(context, "inquest-guard", id, outcome);
         // A tag that cannot be removed must not flood the task list.
         if (outcome.error && unmark(context, id)) std::this_thread::sleep_for(10s);
@@ -101,9 +114,8 @@ void guard_next_tagged(Context& context) {
 
 bool unguard_if_untagged(Context& context, const Survey& cluster, const std::string& id) {
     const Keys& settings = cluster.guest(id).settings;
-    std::error_code ignored;
     if (tag_edit_of(settings) != TagEdit::removed || settings.contains("lock") ||
-        !std::filesystem::exists(tag_request_file(id), ignored) || !guards_by_tag())
+        !is_guarded_by_tag(id) || !guards_by_tag())
         return false;
     const TaskOutcome outcome = run_tag_command(context, id, TagEdit::removed);
     // Until then the assertion would refuse a start.

@@ -13,6 +13,7 @@
 #include "vmguard/proxmox/originals.hpp"
 #include "vmguard/proxmox/qemu.hpp"
 #include "vmguard/proxmox/removals.hpp"
+#include "vmguard/proxmox/restores.hpp"
 #include "vmguard/proxmox/rules/locks.hpp"
 #include "vmguard/proxmox/start.hpp"
 #include "vmguard/proxmox/start_at_boot.hpp"
@@ -48,10 +49,16 @@ bool is_recent(const Context::View& view) {
 std::set<std::string> protected_ids(const Survey& cluster) {
     std::set<std::string> ids = asserted_ids();
     for (const auto& [id, guest] : cluster.guests) {
-        if (guest.node == cluster.self && chained_script(value_of(guest.settings, "hookscript")))
-            ids.insert(id);
+        if (guest.node == cluster.self && has_our_hook(guest.settings)) ids.insert(id);
     }
     return ids;
+}
+
+/// The listing does not show this edit, since it must not wait for the original.
+bool has_zero_to_delete(const Context& context, const Survey& cluster, const std::string& id) {
+    const Guest& guest = cluster.guest(id);
+    return guest.node == cluster.self && guest.settings.contains("onboot") &&
+           context.desired_of(id) && has_users_zero(original_of(id), guest.settings);
 }
 
 /// When the first process of this boot began, by the clock of day; 0: not known.
@@ -94,6 +101,15 @@ std::optional<Error> set_keys(const Survey& cluster, const std::string& id,
     return Task(arguments).finish();
 }
 
+std::optional<Error> protect(const Survey& cluster, const std::string& id, const Keys& settings) {
+    const Keys& all = cluster.guest(id).settings;
+    if (auto error = save_original(id, all)) return error;
+    std::vector<std::string> arguments = protecting_arguments(settings);
+    if (has_users_zero(original_of(id), all))
+        arguments.insert(arguments.end(), {"--delete", "onboot"});
+    return set_keys(cluster, id, arguments);
+}
+
 vmguard::HookState keep_refusals(const Context& context) {
     std::optional<Error> error = install_hook_script();
     const auto desired = context.desired();
@@ -123,24 +139,27 @@ std::optional<Error> secure(Context& context, const std::string& id) {
         return error;
     if (is_destroyed(context, *cluster, id)) return Error{"a new VM has taken its ID"};
     if (unguard_if_untagged(context, *cluster, id)) return std::nullopt;
-    if (auto error = save_original(id, guest.settings)) return error;
-    auto error = set_keys(*cluster, id, protecting_arguments(settings_to_protect(guest)));
+    auto error = protect(*cluster, id, settings_to_protect(guest));
     if (!error && guest.starts_itself() && has_our_tag(guest.settings))
         explain_onboot(context, guest, id);
     return error;
 }
 
 std::optional<Error> unmark(Context& context, const std::string& id) {
+    // Another call removes it after the keys, so in this order no guest passes for a copy.
+    const Keys original = original_of(id);
     const Surveyed cluster = context.read();
     if (!cluster) return Error{cluster.error()};
     if (context.desired_of(id)) return Error{"it is guarded again"};
     const Guest& guest = cluster->guest(id);
     std::error_code ignored;
     if (guest.node == cluster->self) {
-        const Keys original = original_of(id);
+        if (has_returned(id, guest.settings)) return Error{"it is about to be guarded again"};
         const bool had_onboot = starts_at_boot(original, guest.settings);
-        if (auto why = set_keys(*cluster, id, restoring_arguments(guest.settings, had_onboot)))
-            return why;
+        auto why = is_copy(original, guest.settings)
+                       ? release_copy(context, *cluster, id)
+                       : set_keys(*cluster, id, restoring_arguments(guest.settings, had_onboot));
+        if (why) return why;
     }
     remove_assertion(id);
     // After a failure the next listing reloads systemd.
@@ -229,6 +248,8 @@ void Sweeper::sweep(Context& context) {
         if (lasts("destroyed " + id, is_current && is_destroyed(context, cluster, id), 3s))
             unguard_destroyed(context, id);
         if (is_current) follow_identity(context, cluster, id);
+        if (lasts("onboot " + id, is_current && has_zero_to_delete(context, cluster, id), 3s))
+            secure(context, id);
         if (is_current && cluster.guest(id).is_container) sweep_container(context, cluster, id);
         // qm's clean-up takes seconds. One that hangs would block a move back to this node.
         const bool has_left = departed.has(id) && cluster.guest(id).node != cluster.self;
@@ -239,6 +260,7 @@ void Sweeper::sweep(Context& context) {
             !fetch_file(context, cluster, id))
             unfiled.clear(id);
     }
+    guard_next_restored(context);
     guard_next_tagged(context);
 }
 

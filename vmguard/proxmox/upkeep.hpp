@@ -18,6 +18,10 @@ vmguard::HookState keep_refusals(const Context& context);
 std::optional<Error> set_keys(const Survey& cluster, const std::string& id,
                               std::vector<std::string> arguments);
 
+/// Saves the original, and sets those of the guard's keys that `settings` lack. They are the
+/// guest's, or those without an `onboot` that it may keep. Returns the error, if any.
+std::optional<Error> protect(const Survey& cluster, const std::string& id, const Keys& settings);
+
 /// Both return the error, if any.
 std::optional<Error> secure(Context& context, const std::string& id);
 std::optional<Error> unmark(Context& context, const std::string& id);

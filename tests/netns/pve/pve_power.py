@@ -10,6 +10,7 @@ import socket
 import subprocess
 import sys
 import time
+import uuid
 from pathlib import Path
 
 from pve_drives import (
@@ -293,7 +294,7 @@ def rollback(vm: str, options: Options) -> None:
 
 
 def clone(vm: str, options: Options) -> None:
-    """The new ID must have a disk in the lab. The clone inherits every other key."""
+    """The new ID must have a disk in the lab. The clone gets a uuid, and inherits the rest."""
     new = options["target"]
-    disk = load(vm)["virtio0"].replace(vm, new)
-    save(new, {"": load(vm) | {"virtio0": disk, "name": options.get("name", "clone")}})
+    own = {"virtio0": load(vm)["virtio0"].replace(vm, new), "smbios1": f"uuid={uuid.uuid4()}"}
+    save(new, {"": load(vm) | own | {"name": options.get("name", "clone")}})

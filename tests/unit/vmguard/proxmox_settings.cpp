@@ -1,6 +1,7 @@
 // Proxmox's own settings: `startup`, `onboot` and node maintenance.
 #include "vmguard/proxmox/config/boot_setting.hpp"
 #include "vmguard/proxmox/config/node_request.hpp"
+#include "vmguard/proxmox/config/protection.hpp"
 #include "vmguard/proxmox/config/startup.hpp"
 
 #include <doctest/doctest.h>
@@ -27,6 +28,18 @@ TEST_CASE("proxmox: Start at boot is remembered until its key is deleted") {
     CHECK(!starts_at_boot(on, {}));
     CHECK(with_onboot("onboot: 0\n\n[a]\nonboot: 0\n") == "onboot: 1\n\n[a]\nonboot: 0\n");
     CHECK(with_onboot("#onboot: 0\n[a]\nonboot: 0\n") == "#onboot: 0\n[a]\nonboot: 0\n");
+}
+
+TEST_CASE("proxmox: a copy's own file tells its Start at boot") {
+    Keys settings{{"onboot", "0"}, {"smbios1", "uuid=2"}, {"meta", "ctime=9"}};
+    CHECK(has_users_zero({}, settings));
+    settings["hookscript"] = our_hook_script;
+    CHECK(starts_at_boot({}, settings));
+    CHECK(starts_at_boot({{"onboot", "0"}, {"smbios1", "uuid=1"}}, settings));
+    CHECK(has_users_zero({{"onboot", "0"}, {"smbios1", "uuid=2"}}, settings));
+    CHECK(!has_users_zero({{"onboot", "1"}, {"smbios1", "uuid=2"}}, settings));
+    settings.erase("onboot");
+    CHECK(!starts_at_boot({}, settings));
 }
 
 TEST_CASE("proxmox: only a later boot starts a guest that Bulk Shutdown has stopped") {

@@ -7,8 +7,13 @@
 namespace inquest::proxmox {
 
 bool starts_at_boot(const Keys& original, const Keys& settings) {
-    return is_on(settings, "onboot") || (settings.contains("onboot") && is_on(original, "onboot") &&
-                                         !is_other_vm(original, settings));
+    if (!settings.contains("onboot")) return false;
+    return is_on(settings, "onboot") || is_copy(original, settings) ||
+           (is_on(original, "onboot") && !is_other_vm(original, settings));
+}
+
+bool has_users_zero(const Keys& original, const Keys& settings) {
+    return settings.contains("onboot") && !starts_at_boot(original, settings);
 }
 
 Keys settings_to_protect(const Guest& guest) {

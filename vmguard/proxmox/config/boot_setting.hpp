@@ -1,4 +1,7 @@
 // "Start at boot" of a guarded guest. The guard saves it, and writes `onboot: 0`. Pure.
+//
+// The guard deletes a user's own `onboot: 0`, which is the default. So a clone or a backup that has
+// this line and the hook script is of a guest whose setting was on.
 #pragma once
 
 #include "vmguard/proxmox/config/survey.hpp"
@@ -10,6 +13,8 @@ namespace inquest::proxmox {
 
 /// `original` is what the guard has saved. A user who deletes the key turns the setting off.
 bool starts_at_boot(const Keys& original, const Keys& settings);
+/// True if the file has an `onboot: 0` that is not the guard's.
+bool has_users_zero(const Keys& original, const Keys& settings);
 
 /// The guest's settings, without an `onboot` that it may keep.
 Keys settings_to_protect(const Guest& guest);

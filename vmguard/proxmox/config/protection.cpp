@@ -34,13 +34,18 @@ Words tags_of(const Keys& settings) {
     return tags;
 }
 
+std::string option_in(const Keys& settings, const std::string& key, const std::string& name) {
+    return value_of(parse_options(value_of(settings, key), ""), name);
+}
+
+std::string uuid_of(const Keys& settings) { return option_in(settings, "smbios1", "uuid"); }
+
+std::string address_of(const Keys& settings) { return option_in(settings, "net0", "hwaddr"); }
+
 /// A container has no uuid, but each new one gets a new MAC address. A file that is being restored
 /// has neither.
 bool is_other_than_container(const Keys& before, const Keys& now) {
     if (!now.contains("rootfs")) return now.contains("smbios1");
-    const auto address_of = [](const Keys& settings) {
-        return value_of(parse_options(value_of(settings, "net0"), ""), "hwaddr");
-    };
     return address_of(before) != address_of(now) && restoring_arguments(now, false).empty();
 }
 
@@ -83,8 +88,12 @@ bool has_our_tag(const Keys& settings) {
     return std::ranges::count(tags_of(settings), our_tag) > 0;
 }
 
+bool has_our_hook(const Keys& settings) {
+    return chained_script(value_of(settings, "hookscript")).has_value();
+}
+
 TagEdit tag_edit_of(const Keys& settings) {
-    const bool has_hook = chained_script(value_of(settings, "hookscript")).has_value();
+    const bool has_hook = has_our_hook(settings);
     if (has_our_tag(settings) == has_hook) return TagEdit::none;
     return has_hook ? TagEdit::removed : TagEdit::added;
 }
@@ -108,8 +117,9 @@ Words restoring_arguments(const Keys& settings, bool had_onboot) {
 
 Keys identity_of(const Keys& settings) {
     Keys identity;
-    for (const std::string& key :
-         settings.contains("rootfs") ? Words{"net0", "rootfs"} : Words{"meta", "smbios1"}) {
+    for (const std::string& key : settings.contains("rootfs")
+                                      ? Words{"hostname", "meta", "net0", "rootfs"}
+                                      : Words{"meta", "name", "smbios1"}) {
         if (settings.contains(key)) identity[key] = settings.at(key);
     }
     return identity;
@@ -119,12 +129,28 @@ Keys identity_of(const Keys& settings) {
 bool is_other_vm(const Keys& before, const Keys& now) {
     if (before.contains("rootfs")) return is_other_than_container(before, now);
     if (now.contains("rootfs")) return !before.empty();
-    const auto uuid_of = [](const Keys& settings) {
-        return value_of(parse_options(value_of(settings, "smbios1"), ""), "uuid");
-    };
     if (uuid_of(before).empty() || uuid_of(before) == uuid_of(now)) return false;
     const bool is_marked = !restoring_arguments(now, false).empty();
     return value_of(before, "meta") != value_of(now, "meta") || !is_marked;
+}
+
+bool is_copy(const Keys& original, const Keys& now) {
+    return has_our_hook(now) && (original.empty() || is_other_vm(original, now));
+}
+
+/// A tool may give a new guest the old uuid or address. That guest lacks the hook script, as a
+/// backup from before `vm guard` does, but has a new time of creation.
+bool is_same_guest(const Keys& before, const Keys& now) {
+    const bool is_container = now.contains("rootfs");
+    if (before.empty() || before.contains("rootfs") != is_container || is_on(now, "template"))
+        return false;
+    const auto serial_of = [&](const Keys& settings) {
+        const std::string serial = is_container ? address_of(settings) : uuid_of(settings);
+        return serial.empty() ? value_of(settings, is_container ? "hostname" : "name") : serial;
+    };
+    const std::string created = option_in(before, "meta", "ctime");
+    return serial_of(before) == serial_of(now) &&
+           (has_our_hook(now) || (!created.empty() && created == option_in(now, "meta", "ctime")));
 }
 
 }  // namespace inquest::proxmox

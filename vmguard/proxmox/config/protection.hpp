@@ -28,6 +28,7 @@ std::vector<std::string> protecting_arguments(const Keys& settings);
 std::vector<std::string> restoring_arguments(const Keys& settings, bool had_onboot);
 
 bool has_our_tag(const Keys& settings);
+bool has_our_hook(const Keys& settings);
 
 /// The guard sets and removes its tag together with its hook script, and clones, snapshots and
 /// backups copy both. So only a user's edit leaves one without the other.
@@ -38,5 +39,11 @@ TagEdit tag_edit_of(const Keys& settings);
 Keys identity_of(const Keys& settings);
 /// Has another guest taken the ID of the one that had `before`? A new uuid alone is an edit.
 bool is_other_vm(const Keys& before, const Keys& now);
+/// True if a clone, a restore or a rollback has brought the hook script. `original` is what the
+/// guard has saved under this ID; empty: nothing.
+bool is_copy(const Keys& original, const Keys& now);
+/// True if `now` is a restored backup of the guest that had `before`. A clone is not, and neither
+/// is a restore with `--unique`.
+bool is_same_guest(const Keys& before, const Keys& now);
 
 }  // namespace inquest::proxmox
