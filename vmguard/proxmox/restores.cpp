@@ -65,6 +65,28 @@ std::string guarded_among(const Context& context, const std::string& ids) {
     return guarded.empty() ? "none" : join(guarded, ",");
 }
 
+/// The file of a guest that is being restored may have nothing but its lock.
+Surveyed survey_for_twins() {
+    Surveyed all = survey([](const std::string&) { return true; });
+    if (!all) return all;
+    for (auto& [id, guest] : all->guests) {
+        if (value_of(guest.settings, "lock") == "create") guest.settings.merge(original_of(id));
+    }
+    return all;
+}
+
+/// A copy that was restored while this guest was away has got its Start at boot back.
+std::optional<Error> refusal_beside_twin(const std::string& id) {
+    Surveyed all = survey_for_twins();
+    if (!all) return Error{all.error()};
+    std::erase_if(all->guests, [&](const auto& one) {
+        return one.first != id && !starts_at_boot({}, one.second.settings);
+    });
+    const std::optional<Twin> twin = twin_of(*all, id);
+    if (!twin) return std::nullopt;
+    return Error{fmt::format("{} has {} too, and starts at boot", twin->id, twin->shared)};
+}
+
 /// `vm guard` judges the restored disks like those of any new guest, and starts nothing.
 void guard_again(Context& context, const Survey& cluster, const std::string& id,
                  const Keys& removal) {
@@ -75,7 +97,8 @@ void guard_again(Context& context, const Survey& cluster, const std::string& id,
                        {key, key == "--after" ? guarded_among(context, value) : value});
     }
     const Origin origin = is_on(removal, "by-tag") ? Origin::tag : Origin::command;
-    TaskOutcome outcome = request_guarding(context, cluster, id, origin, options);
+    TaskOutcome outcome{refusal_beside_twin(id)};
+    if (!outcome.error) outcome = request_guarding(context, cluster, id, origin, options);
     outcome.output.insert(0, id + " was guarded before its removal, and has been restored.\n");
     // The Sweeper then releases it as a copy, and so looks for a twin.
     if (outcome.error && has_our_hook(cluster.guest(id).settings)) remove_original(id);
@@ -142,13 +165,15 @@ std::optional<Error> release_copy(const Context& context, const Survey& cluster,
     const Keys& settings = cluster.guest(id).settings;
     const bool had_onboot = starts_at_boot({}, settings);
     std::optional<Twin> twin;
-    if (had_onboot && !is_on(settings, "onboot")) {
-        const Surveyed all = survey([](const std::string&) { return true; });
+    if (had_onboot) {
+        const Surveyed all = survey_for_twins();
         if (!all) return Error{all.error()};
         twin = twin_of(*all, id);
     }
-    if (auto error = set_keys(cluster, id, restoring_arguments(settings, had_onboot && !twin)))
-        return error;
+    std::vector<std::string> arguments = restoring_arguments(settings, had_onboot && !twin);
+    // A backup has the setting if it was made after a bulk shutdown.
+    if (twin && is_on(settings, "onboot")) arguments.insert(arguments.end(), {"--onboot", "0"});
+    if (auto error = set_keys(cluster, id, arguments)) return error;
     TaskOutcome outcome{
         std::nullopt,
         fmt::format("{} has the settings of a guarded guest, from a clone, a restore or a "

@@ -85,6 +85,27 @@ def test_restores_and_clones_of_a_vm(lab: Lab) -> None:
     eventually(lambda: "onboot" not in said(lab, "n1", FILE.format(102)), "a later 0 goes too")
 
 
+@needs(nodes=2, vms=1, proxmox=True, members="ledger", slow=True, bound=300)
+def test_no_order_of_restores_lets_twins_start(lab: Lab) -> None:
+    lab.must("n1", "qm", "set", "101", "--onboot", "1", "--smbios1", "uuid=1")
+    lab.must("n1", "inquest", "vm", "guard", "101")
+    await_words(lab, "n1", FILE.format(101), "onboot: 0")
+    lab.must("n1", "vzdump", "101")
+    # As the file is after a bulk shutdown.
+    lab.must("n1", "sh", "-ec", f"""sed 's/"onboot": "0"/"onboot": "1"/' {ARCHIVE} >/tmp/bulk
+                                    grep -q '"onboot": "1"' /tmp/bulk""")
+    lab.must("n1", "qm", "restore", "103", "--archive", "/tmp/bulk")
+    expect_released(lab, 103, "Start at boot stays off, because 101", starts_at_boot=False)
+
+    lab.must("n1", "qm", "destroy", "103")
+    remove(lab, "n1", "qm")
+    lab.must("n1", "qm", "restore", "104", "--archive", ARCHIVE)
+    expect_released(lab, 104, "OK", starts_at_boot=True)
+    lab.must("n1", "qm", "restore", "101", "--archive", ARCHIVE)
+    await_words(lab, "n1", TASKS, "inquest-guard:101: 104 has")
+    expect_released(lab, 101, "Start at boot stays off, because 104", starts_at_boot=False)
+
+
 @needs(nodes=2, vms=2, proxmox=True, members="ledger", slow=True)
 def test_a_restored_container_is_guarded_again_or_starts_at_boot(lab: Lab) -> None:
     file, archive = "cat /etc/pve/lxc/101.conf", "/var/lib/vz/vzdump-lxc-101"
