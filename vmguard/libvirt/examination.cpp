@@ -6,6 +6,7 @@
 #include "vmguard/libvirt/firmware_state.hpp"
 #include "vmguard/libvirt/found_disks.hpp"
 #include "vmguard/libvirt/missing_media.hpp"
+#include "vmguard/libvirt/pool_volumes.hpp"
 #include "vmguard/libvirt/xml/comparing.hpp"
 #include "vmguard/libvirt/xml/guest_links.hpp"
 #include "vmguard/libvirt/xml/host_paths.hpp"
@@ -185,7 +186,8 @@ std::optional<What> fault_of(virConnectPtr connection, const Need& need) {
             return is_there(need.name) ? unless(storage::is_shared(need.name), What::own_path)
                                        : What::no_file;
         case Need::Kind::volume:
-            return unless(has_volume(connection, halves(need.name).first, halves(need.name).second),
+            return unless(has_volume(connection, halves(need.name).first, halves(need.name).second,
+                                     storage::examination_patience),
                           What::no_volume);
         case Need::Kind::secret: return unless(has_secret(connection, need.name), What::no_secret);
     }

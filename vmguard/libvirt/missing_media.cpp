@@ -1,22 +1,11 @@
 #include "vmguard/libvirt/missing_media.hpp"
 
+#include "vmguard/libvirt/pool_volumes.hpp"
 #include "vmguard/libvirt/xml/media.hpp"
 #include "vmguard/storage/pool_volume.hpp"
 #include "vmguard/storage/presence.hpp"
 
-#include <memory>
-
 namespace inquest::vmguard {
-
-bool has_volume(virConnectPtr connection, const std::string& pool_name,
-                const std::string& volume_name) {
-    const std::unique_ptr<virStoragePool, decltype(&virStoragePoolFree)> pool(
-        virStoragePoolLookupByName(connection, pool_name.c_str()), virStoragePoolFree);
-    if (!pool) return false;
-    const std::unique_ptr<virStorageVol, decltype(&virStorageVolFree)> volume(
-        virStorageVolLookupByName(pool.get(), volume_name.c_str()), virStorageVolFree);
-    return volume != nullptr;
-}
 
 std::vector<domain::Disk> missing_media(virConnectPtr connection, const std::string& xml,
                                         Duration patience) {
@@ -26,7 +15,7 @@ std::vector<domain::Disk> missing_media(virConnectPtr connection, const std::str
         const bool is_volume = source.kind == domain::Source::Kind::volume;
         const std::string path = is_volume ? storage::behind_volume("/", source).path : source.path;
         return (path.empty() || storage::presence_of(path, patience) == storage::Presence::there) &&
-               (!is_volume || has_volume(connection, source.pool, source.name));
+               (!is_volume || has_volume(connection, source.pool, source.name, patience));
     });
     return media;
 }

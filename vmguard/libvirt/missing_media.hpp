@@ -11,9 +11,6 @@
 
 namespace inquest::vmguard {
 
-bool has_volume(virConnectPtr connection, const std::string& pool_name,
-                const std::string& volume_name);
-
 /// Only a start shows whether a medium on the network is missing.
 std::vector<domain::Disk> missing_media(virConnectPtr connection, const std::string& xml,
                                         Duration patience);

@@ -5,6 +5,7 @@
 #include "vmguard/libvirt/found_disks.hpp"
 #include "vmguard/libvirt/missing_media.hpp"
 #include "vmguard/libvirt/note_files.hpp"
+#include "vmguard/libvirt/pool_volumes.hpp"
 #include "vmguard/libvirt/replaced_definitions.hpp"
 #include "vmguard/libvirt/xml/comparing.hpp"
 #include "vmguard/libvirt/xml/format.hpp"
@@ -18,6 +19,7 @@
 
 #include <ctime>
 #include <libvirt/virterror.h>
+#include <vector>
 
 namespace inquest::vmguard {
 namespace {
@@ -66,6 +68,19 @@ ActionResult check_evidence(const ActionRequest& request, const std::filesystem:
                                    evidence::start_patience));
 }
 
+/// A start may come before this node's examination. libvirt names a volume that stays missing.
+void look_for_volumes(virConnectPtr connection, const std::string& xml) {
+    for (const domain::Disk& disk : domain::disks_of(xml)) {
+        if (disk.is_drive()) continue;
+        std::vector<domain::Source> layers = disk.backing;
+        layers.push_back(disk.source);
+        for (const domain::Source& layer : layers) {
+            if (layer.kind == domain::Source::Kind::volume)
+                has_volume(connection, layer.pool, layer.name, storage::start_patience);
+        }
+    }
+}
+
 /// The stored definition keeps its media, so a start that fails loses none.
 bool create_without(virDomainPtr domain, const std::string& xml, const Targets& drives) {
     if (discard_saved_memory(domain)) return false;
@@ -77,6 +92,7 @@ bool create_without(virDomainPtr domain, const std::string& xml, const Targets& 
 
 std::optional<ActionError> launch(virDomainPtr domain, const ActionRequest& request,
                                   const std::string& xml, PendingStarts& pending_starts) {
+    look_for_volumes(virDomainGetConnect(domain), xml);
     Targets empty = pending_starts.take_blamed(request.uuid);
     for (const auto& drive :
          missing_media(virDomainGetConnect(domain), xml, storage::start_patience))

@@ -64,6 +64,22 @@ def test_a_copy_of_a_domain_is_refused_by_every_name(lab: Lab) -> None:
     await_findings(lab, "n1", "vm1")
 
 
+@needs(nodes=3, vms=1, members="ledger")
+def test_a_volume_that_another_host_has_made_fails_over(lab: Lab) -> None:
+    lab.must("n1", "mkdir", "/srv/pool")
+    for node in ("n1", "n2", "n3"):
+        must(lab, node, "pool-create-as", "vms", "dir", "--target", "/srv/pool")
+    os.link(ticker.disk_file(lab.name, "vm1"), ticker.shared_folder(lab.name) / "pool/vm1.img")
+    must(lab, "n1", "pool-refresh", "vms")
+    definition = power.home(lab.record(), "n1") / "libvirt/etc/vm1.xml"
+    definition.write_text(on_source("vm1", "volume", "pool='vms' volume='vm1.img'"))
+    start_guarded(lab, "n1", "vm1")
+    lab.kill("n1")
+    await_boot(lab, "vm1", 2)
+    expect(not shown(lab, "n2", "vm1")["failures"], "its first start has succeeded")
+    expect_no_twins(lab)
+
+
 @needs(**CLUSTER)
 def test_every_node_says_why_a_start_failed(lab: Lab) -> None:
     folder = "/var/lib/libvirt/projects"
