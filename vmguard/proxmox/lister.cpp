@@ -192,6 +192,7 @@ vmguard::Listing VmLister::take(const Context& context, Instant asked) {
     const auto desired = context.desired();
     listing.start_blocker = hold_of(view, desired ? *desired : wire::DesiredState{}, asked);
     listing.corosync_wait = corosync_wait(view.cluster);
+    if (view.cluster.max_workers > 0) listing.starts_at_once = view.cluster.max_workers;
     listing.startups = startups_of(view, guarded, asked);
     listing.unguarded_startups = unguarded_startups(view.cluster, guarded);
     listing.memory = memory_of(view.cluster, listing.vms, lxc);

@@ -94,6 +94,7 @@ struct Decision {
     wire::VmReason reason = wire::VmReason::other;
     /// It has not begun, `why` keeps this node from starting it, and another node can run it.
     bool is_obstructed = false;
+    bool needs_start_turn = false;  ///< nothing else keeps it from starting
 };
 
 Decision decide(const LocalVm& vm, const HostContext& host, const VmContext& context = {});

@@ -144,6 +144,11 @@ Decision start(const LocalVm& vm, const HostContext& host, const VmContext& cont
     if (auto waits = avoid_hanging_start(vm, host)) return *waits;
     Decision decision{
         .state = State::absent, .why = "it is about to start", .fetch = !vm.has_definition()};
+    decision.needs_start_turn = !decision.fetch;
+    if (decision.needs_start_turn && vm.awaits_start_turn) {
+        decision.why = "it waits until others have started";
+        return decision;
+    }
     // The probes need the definition, and after the record the VM counts as begun.
     if (!decision.fetch && !vm.is_recorded(RecordedState::started))
         decision.record = VmRecord{vm.desired->ownership_index, RecordedState::started};

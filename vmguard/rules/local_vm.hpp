@@ -101,9 +101,10 @@ struct LocalVm {
     Instant destination_was_ready;
     /// The destinations that it has failed to reach since the machine began to shut down.
     std::vector<std::string> tried_nodes;
-    Instant last_try_ended;  ///< or its wait for its disks
-    bool must_stop = false;  ///< it goes down, or its machine has no time left to move it
-    GuestWait turn;          ///< for the guests that shut down before it
+    Instant last_try_ended;          ///< or its wait for its disks
+    bool must_stop = false;          ///< it goes down, or its machine has no time left to move it
+    GuestWait turn;                  ///< for the guests that shut down before it
+    bool awaits_start_turn = false;  ///< it could start, and other starts come first
     /// When the hook last let a migration in, until a listing has shown its copy.
     std::optional<Instant> copy_permitted_at;
     std::optional<Instant> backup_asked;  ///< when a backup last waited in the hook for a claim

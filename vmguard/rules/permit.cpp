@@ -5,7 +5,7 @@
 namespace inquest::vmguard {
 namespace {
 
-/// A start may queue behind others, and then wait for its storage.
+/// A start may wait for the hypervisor, and then for its storage.
 constexpr Duration start_permit_lasts = std::chrono::minutes(2);
 /// Between its two questions libvirt may have to probe QEMU's capabilities.
 constexpr Duration migration_permit_lasts = std::chrono::seconds(30);

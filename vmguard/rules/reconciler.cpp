@@ -299,6 +299,7 @@ Tasks Reconciler::step(const Clocks& now) {
     finish_unguard(now, tasks);
     follow_disks(now.now, tasks);
     probe_storages(now.now, tasks);
+    plan_starts(host);
     std::vector<const LocalVm*> named;
     for (auto& [uuid, entry] : entries_) {
         follow_rest(entry.vm, now);

@@ -182,6 +182,8 @@ class Reconciler {
     static std::string take_health_cause(Entry& entry, ListedVm::End end);
     bool may_obey_old_press(const Entry& entry, const Clocks& now) const;
     void remark_on_guest(const Entry& entry, Instant now);
+    // reconciler_starts.cpp
+    void plan_starts(const HostContext& host);
     // reconciler_unguard.cpp
     void finish_unguard(const Clocks& now, Tasks& tasks);
     bool is_gone(const Entry& entry) const;

@@ -54,6 +54,26 @@ def test_each_vm_has_its_qm_before_corosync_drops_the_node(lab: Lab) -> None:
     expect_no_twins(lab)
 
 
+@needs(nodes=3, vms=3, proxmox=True, members="ledger")
+def test_max_workers_limits_the_starts_of_a_node(lab: Lab) -> None:
+    def reasons() -> list[str]:
+        return [str(vm["why"]) for vm in ask(lab, "n1", "vm", "list")["vms"]]
+
+    (proxmox.store(lab.name) / "datacenter.cfg").write_text("max_workers: 1\n")
+    guests = lab.record().plan.guest_names()
+    for guest in guests:
+        start_guarded(lab, "n3", guest, "--nodes", "n1,n3")
+    proxmox.set_corosync_timers(lab.name, token=ENDLESS_MS)
+    lab.kill("n3")
+    waits = "it waits until others have started"
+    eventually(lambda: reasons().count(waits) == 2, "two wait for the first", seen=reasons)
+    proxmox.set_corosync_timers(lab.name)
+    for guest in guests:
+        await_boot(lab, guest, 2)
+    expect_no_failure(lab)
+    expect_no_twins(lab)
+
+
 @needs(nodes=3, vms=1, proxmox=True, members="ledger")
 def test_a_waiting_qm_ends_with_its_guard(lab: Lab) -> None:
     guard(lab, "n3", "--nodes", "n1,n3")

@@ -1,6 +1,7 @@
 #include "vmguard/proxmox/config/survey.hpp"
 
 #include "heartbeat/base/files/reading.hpp"
+#include "heartbeat/base/numbers.hpp"
 #include "vmguard/domain/summary.hpp"
 #include "vmguard/proxmox/config/task_record.hpp"
 
@@ -84,6 +85,7 @@ Survey read_all(const std::function<bool(const std::string&)>& wanted) {
     const Keys datacenter = parse_vm_file(read_pve("/etc/pve/datacenter.cfg", Missing::is_empty));
     found.migration_network =
         value_of(parse_options(value_of(datacenter, "migration"), "type"), "network");
+    found.max_workers = parse_number<unsigned>(value_of(datacenter, "max_workers")).value_or(0);
     struct stat link {};
     found.is_quorate = ::lstat("/etc/pve/local", &link) == 0 && (link.st_mode & S_IWUSR) != 0;
     const std::string corosync = read_pve("/etc/pve/corosync.conf", Missing::is_empty);

@@ -49,6 +49,7 @@ struct Survey {
     std::string migration_network{};            ///< of datacenter.cfg; empty: it names none
     Keys quorum{};                              ///< that section of corosync.conf
     Keys totem{};                               ///< likewise
+    unsigned max_workers = 0;                   ///< of datacenter.cfg; 0: it is not set
 
     /// An empty one where there is none.
     const Guest& guest(const std::string& id) const;
