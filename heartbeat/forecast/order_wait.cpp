@@ -33,10 +33,7 @@ class OrderWaits {
         }
         longest.length = std::min(longest.length, options.after_timeout);
         for (const GuardedVm& other : state_.vms.list) {
-            // The rest of a platform's order holds only on one node, which these VMs have lost.
-            if (vm.startup.order == no_start_order) break;
-            if (other.startup.order == vm.startup.order || !starts_before(state_, other, vm))
-                continue;
+            if (!may_lead_others(other) || !starts_before(state_, other, vm)) continue;
             const Duration up = std::chrono::seconds(other.startup.up_seconds);
             keep_longer(longest, wait_for(other, vm.name, {.after_delay = up}));
         }

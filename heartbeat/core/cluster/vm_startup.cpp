@@ -8,8 +8,15 @@ namespace {
 
 bool has_own_order(const GuardedVm& vm) { return !service_options(vm.settings).after.empty(); }
 
+/// A failover gives a VM its new node while the later VMs of its old one still wait for it.
+bool has_just_left(const GuardedVm& vm, MemberId node) {
+    const bool is_up = vm.progress && vm.progress->seconds >= vm.startup.up_seconds;
+    return !is_up && node != no_member_id && vm.last_node == node;
+}
+
 bool is_listed_before(const ClusterState& state, const GuardedVm& first, const GuardedVm& second) {
-    const bool share_a_node = last_node_of(state, first) == last_node_of(state, second);
+    const MemberId node = last_node_of(state, second);
+    const bool share_a_node = last_node_of(state, first) == node || has_just_left(first, node);
     // Within one order Proxmox VE goes by the IDs, with which the uuids ascend.
     if (first.startup.order == second.startup.order)
         return share_a_node && first.startup.up_seconds > 0 && first.uuid < second.uuid;

@@ -4,6 +4,7 @@
 #include "tests/sim/world/vms.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace inquest::sim {
 namespace {
@@ -93,9 +94,11 @@ void GuestHistory::follow_guest(const World& world, const VmUuid& vm, Record& re
     known.service = service_of(world, vm);
     if (!known.service.host) return;
     known.executed = world.now();
+    const std::pair before(known.home, known.booted);
     if (!known.home || !shut_down_.contains(*known.home)) known.home = known.service.host;
     if (const auto* domain = hypervisor_at(world, *known.service.host).active_domain(vm))
         known.booted = domain->guest.booted;
+    if (before != std::pair(known.home, known.booted)) known.former_home = before.first;
 }
 
 void GuestHistory::follow_watch(const World& world, const VmUuid& vm, Record& record) const {

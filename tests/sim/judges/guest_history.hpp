@@ -41,7 +41,8 @@ class GuestHistory : public Watcher {
         Duration time_to_stop{};  ///< from its power button until its power may be cut
         /// Where it has last executed. A host that has shut down stays its home until it returns.
         std::optional<std::size_t> home{};
-        Moment booted{};  ///< its last guest
+        std::optional<std::size_t> former_home{};  ///< before its last boot or migration
+        Moment booted{};                           ///< its last guest
         Moment executed{};
         std::vector<AtHost> at{};
         Moment owner_changed{};

@@ -435,11 +435,13 @@ Duration OutageCauses::last_node_time(const GuardedVm& vm) const {
     return is_awaited ? last_node_awaited : Duration::zero();
 }
 
-/// Two different orders count in the whole cluster, and all else only on one node.
+/// Two different orders count in the whole cluster, and all else only among the guests that run on
+/// one node, or that come from it.
 bool OutageCauses::comes_earlier(const GuardedVm& other, const GuardedVm& vm) const {
     const GuestHistory::OfVm& first = guests_.of(other.uuid);
     const GuestHistory::OfVm& second = guests_.of(vm.uuid);
-    const bool share_a_node = first.home == second.home;
+    const bool share_a_node = first.home == second.home || (first.service.host && second.home &&
+                                                            first.former_home == second.home);
     if (other.settings.priority < vm.settings.priority) return false;
     if (first.startup.order == second.startup.order)
         return share_a_node && first.startup.up_seconds > 0 && other.uuid < vm.uuid;

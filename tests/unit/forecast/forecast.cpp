@@ -442,6 +442,14 @@ TEST_SUITE("forecast") {
         CHECK(after(Fault::power_off) == "2: its BMC reports it off");
     }
 
+    TEST_CASE_FIXTURE(Rack, "a VM without an order waits for the delays of its node") {
+        add_vm("web", {});
+        state.vms.list[0].startup = {.order = 1, .up_seconds = 20};
+        CHECK(after(Fault::power_off).ends_with("; then web waits until db has run for 20s"));
+        state.vms.list[1].owner->member = n2;
+        CHECK(after(Fault::power_off) == "2: its BMC reports it off");
+    }
+
     TEST_CASE_FIXTURE(Rack, "many VMs start in rounds") {
         const auto length = [&] {
             return forecast_of(state, inputs).nodes.front().after(Fault::hang).length.value();

@@ -138,6 +138,27 @@ TEST_CASE("startup: a platform's order counts, unless an option overrides it") {
     CHECK_FALSE(starts_before(state, first, second));
 }
 
+TEST_CASE("startup: a VM that has just failed over still leads those of its old node") {
+    Owned cluster;
+    cluster.accept(VmStartupChanged{uuid(1), {.order = 1, .up_seconds = 5}});
+    GuardedVm first = cluster.vm(1);
+    GuardedVm second = first;
+    second.uuid = uuid(2);
+    second.owner.reset();
+    SUBCASE("without an order") { second.startup = {}; }
+    SUBCASE("with the same order") {}
+    first.owner->member = id(2);
+    const ClusterState state;
+    first.last_node = second.last_node = no_member_id;
+    CHECK_FALSE(starts_before(state, first, second));
+    first.last_node = second.last_node = id(1);
+    CHECK(starts_before(state, first, second));
+    first.progress = StartProgress{0, false};
+    CHECK(starts_before(state, first, second));
+    first.progress = StartProgress{5, false};
+    CHECK_FALSE(starts_before(state, first, second));
+}
+
 TEST_CASE("progress: it outlasts a migration, and no new start") {
     const VmProgressed report{uuid(1), id(1), Incarnation(4), 1, StartProgress{20, true}};
     CHECK(Owned(3).tell(report) == "old-level");
