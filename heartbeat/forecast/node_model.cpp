@@ -159,9 +159,7 @@ bool share_rdma_path(const ClusterState& state, const AgreedMember& one,
     });
 }
 
-/// Nothing: Proxmox VE, which has corosync, runs all starts side by side.
-std::optional<std::size_t> starts_at_once(const NodeModel& model, const Survivors& survivors) {
-    if (model.corosync_wait.current > Duration::zero()) return std::nullopt;
+std::size_t starts_at_once(const Survivors& survivors) {
     const auto hosts = std::ranges::count_if(survivors, [](const AgreedMember* other) {
         return other->role != Role::witness && other->maintenance == Maintenance::off;
     });
@@ -202,7 +200,7 @@ NodeModel model_of(const ClusterState& state, const AgreedMember& member, const 
     });
     add_devices(state, index, survivors, model);
     add_vms(state, index, model);
-    model.order = order_wait(state, member.id, starts_at_once(model, survivors));
+    model.order = order_wait(state, member.id, starts_at_once(survivors));
     return model;
 }
 

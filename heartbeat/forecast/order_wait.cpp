@@ -66,10 +66,9 @@ class OrderWaits {
 using VmsByPriority = std::map<std::uint16_t, std::size_t>;
 
 /// Each priority waits for the starts of the higher ones.
-OrderWait wait_for_last_round(const VmsByPriority& counts, std::optional<std::size_t> at_once) {
+OrderWait wait_for_last_round(const VmsByPriority& counts, std::size_t at_once) {
     std::size_t rounds = 0;
-    for (const auto& [priority, vms] : counts)
-        rounds += at_once ? (vms + *at_once - 1) / *at_once : 1;
+    for (const auto& [priority, vms] : counts) rounds += (vms + at_once - 1) / at_once;
     if (rounds <= 1) return {};
     return {static_cast<Duration::rep>(rounds - 1) * start_time,
             fmt::format("its VMs start in {} rounds, each {} if the hosts have processors to spare",
@@ -78,8 +77,7 @@ OrderWait wait_for_last_round(const VmsByPriority& counts, std::optional<std::si
 
 }  // namespace
 
-OrderWait order_wait(const ClusterState& state, MemberId member,
-                     std::optional<std::size_t> starts_at_once) {
+OrderWait order_wait(const ClusterState& state, MemberId member, std::size_t starts_at_once) {
     OrderWaits waits(state, member);
     OrderWait longest;
     VmsByPriority counts;

@@ -4,7 +4,6 @@
 #include "heartbeat/core/cluster/cluster_state.hpp"
 
 #include <cstddef>
-#include <optional>
 #include <string>
 
 namespace inquest::forecast {
@@ -15,8 +14,7 @@ struct OrderWait {
 };
 
 /// For the VMs of that member, if all of them stop at once.
-/// `starts_at_once`: on all other nodes together; nothing: any number.
-OrderWait order_wait(const ClusterState& state, MemberId member,
-                     std::optional<std::size_t> starts_at_once);
+/// `starts_at_once`: on all other nodes together.
+OrderWait order_wait(const ClusterState& state, MemberId member, std::size_t starts_at_once);
 
 }  // namespace inquest::forecast

@@ -463,9 +463,9 @@ TEST_SUITE("forecast") {
         state.members[1].role = Role::witness;
         CHECK(length() == alone + 2s);
         inputs.corosync_wait = {8s, 8s};
-        CHECK_MESSAGE(length() == alone, "Proxmox VE starts all at once");
+        CHECK_MESSAGE(length() == alone + 2s, "Proxmox VE has the same rounds");
         ++state.vms.list[0].settings.priority;
-        CHECK(length() == alone + 500ms);
+        CHECK(length() == alone + 2500ms);
     }
 
     TEST_CASE_FIXTURE(Rack, "a crash has a forecast if a VM may be restarted") {
