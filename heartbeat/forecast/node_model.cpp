@@ -8,7 +8,7 @@
 #include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/core/settings/digest.hpp"
 #include "heartbeat/core/settings/fence_agents.hpp"
-#include "heartbeat/core/settings/libvirt_starts.hpp"
+#include "heartbeat/core/settings/parallel_starts.hpp"
 #include "heartbeat/core/settings/quorum.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
 
@@ -163,7 +163,7 @@ std::size_t starts_at_once(const Survivors& survivors) {
     const auto hosts = std::ranges::count_if(survivors, [](const AgreedMember* other) {
         return other->role != Role::witness && other->maintenance == Maintenance::off;
     });
-    return libvirt_starts_at_once * std::max<std::size_t>(static_cast<std::size_t>(hosts), 1);
+    return default_starts_at_once * std::max<std::size_t>(static_cast<std::size_t>(hosts), 1);
 }
 
 NodeModel model_of(const ClusterState& state, const AgreedMember& member, const Index& index,

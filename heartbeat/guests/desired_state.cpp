@@ -205,7 +205,8 @@ wire::DesiredVm desired_vm_of(const ClusterState& state, const GuardedVm& vm,
             .last_node = last == nullptr ? "" : last->name,
             .has_memory = memory_node(state, vm) == here.self,
             .is_claimed = vm.is_claimed && owner != nullptr && is_this_boot(*vm.owner, here),
-            .was_stopped = vm.was_stopped};
+            .was_stopped = vm.was_stopped,
+            .priority = vm.settings.priority};
 }
 
 /// Lets a health check only report where a restart cannot help.

@@ -2,7 +2,7 @@
 
 #include "heartbeat/base/service/clocks.hpp"
 #include "heartbeat/base/service/shortage_watch.hpp"
-#include "heartbeat/core/settings/libvirt_starts.hpp"
+#include "heartbeat/core/settings/parallel_starts.hpp"
 #include "heartbeat/wire/local/fence_line.hpp"
 #include "vmguard/domain/guarded_lists.hpp"
 #include "vmguard/libvirt/autostart.hpp"
@@ -216,7 +216,7 @@ LibvirtHypervisor::LibvirtHypervisor(boost::asio::io_context& io, const Settings
       ending_(settings.uri, ended_at_once),
       ticking_(settings.uri, ended_at_once),
       pausing_(settings.uri, paused_at_once),
-      starting_(settings.uri, libvirt_starts_at_once),
+      starting_(settings.uri, default_starts_at_once),
       moving_(settings.uri, migrations_max),
       aborting_(settings.uri, 2 * migrations_max),
       examining_(settings.uri, examinations_max),

@@ -9,7 +9,7 @@
 #include "heartbeat/base/error.hpp"
 #include "heartbeat/base/time.hpp"
 #include "heartbeat/core/cluster/vm_state.hpp"
-#include "heartbeat/core/settings/libvirt_starts.hpp"
+#include "heartbeat/core/settings/parallel_starts.hpp"
 #include "heartbeat/wire/local/guard_line.hpp"
 #include "vmguard/domain/disk_read.hpp"
 #include "vmguard/domain/disks.hpp"
@@ -152,7 +152,7 @@ struct Listing {
     /// The platform stops its guests all together, and by itself only after the guard's exit.
     bool stop_awaits_guard = false;
     CorosyncWait corosync_wait{};
-    unsigned starts_at_once = libvirt_starts_at_once;  ///< the others wait for their turn
+    unsigned starts_at_once = default_starts_at_once;  ///< the others wait for their turn
 };
 
 enum class VmAction : std::uint8_t {

@@ -1,7 +1,7 @@
 // A node starts a few VMs at a time, since many starts on one storage would time out together.
 //
 // A VM waits before its start is recorded or requested, so no time limit runs for it. The turns
-// follow the order in which the node got its VMs, and the coordinator places them by priority.
+// go by priority, and then by the order in which the node got its VMs.
 #include "vmguard/rules/reconciler.hpp"
 
 #include <algorithm>
@@ -14,8 +14,9 @@ namespace {
 /// A VM goes to the end after each try, and while its storage fails here, so that it keeps no
 /// other from starting.
 auto place_in_line(const LocalVm* vm) {
-    return std::tuple(vm->disk_fault.has_value(),
-                      std::max(vm->owned_since, vm->start_ended.value_or(Instant())),
+    const bool was_tried = vm->start_ended && *vm->start_ended >= vm->owned_since;
+    return std::tuple(vm->disk_fault.has_value(), was_tried ? vm->start_ended : std::nullopt,
+                      vm->desired ? -vm->desired->priority : 0,
                       vm->desired ? vm->desired->ownership_index : 0);
 }
 

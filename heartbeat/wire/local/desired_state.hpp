@@ -133,8 +133,9 @@ struct DesiredVm {
     std::string last_node{};  ///< where it ran before this node's ownership; empty: not known
     /// The ledger has its saved memory on this node, and the VM has run on no other node since.
     bool has_memory = false;
-    bool is_claimed = false;   ///< as in GuardedVm, with the goal `stop`
-    bool was_stopped = false;  ///< as in GuardedVm
+    bool is_claimed = false;     ///< as in GuardedVm, with the goal `stop`
+    bool was_stopped = false;    ///< as in GuardedVm
+    std::uint16_t priority = 0;  ///< higher ones start first
 
     friend bool operator==(const DesiredVm&, const DesiredVm&) = default;
 };

@@ -143,6 +143,7 @@ void fields(Pack& pack, typename Pack::template Of<DesiredVm>& vm) {
     pack.word(vm.is_claimed, truth_values);
     pack.word(vm.was_stopped, truth_values);
     pack.number(vm.disks_chosen_at);
+    pack.number(vm.priority);
 }
 
 template <typename Pack>

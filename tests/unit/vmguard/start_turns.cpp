@@ -102,6 +102,16 @@ TEST_CASE_FIXTURE(Crowded, "start turns: four at once, in the order in which the
     CHECK(starts_within(200ms) == Numbers{1, 2});
 }
 
+TEST_CASE_FIXTURE(Crowded, "start turns: a higher priority passes those that the node got first") {
+    listing.starts_at_once = 1;
+    duty.vms.at(0).priority = 5;
+    duty.vms.at(2).priority = 9;
+    for (const int number : {3, 1, 7}) {
+        CHECK(starts_within(1s) == Numbers{number});
+        finish(number);
+    }
+}
+
 TEST_CASE_FIXTURE(Crowded, "start turns: a long wait is no failure, and uses up no permit") {
     listing.starts_at_once = 1;
     for (int number = 7; number >= 1; --number) {
