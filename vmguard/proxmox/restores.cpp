@@ -84,7 +84,8 @@ std::optional<Error> refusal_beside_twin(const std::string& id) {
     });
     const std::optional<Twin> twin = twin_of(*all, id);
     if (!twin) return std::nullopt;
-    return Error{fmt::format("{} has {} too, and starts at boot", twin->id, twin->shared)};
+    return Error{fmt::format("{} has the same uuid, address or disk ({}), and starts at boot",
+                             twin->id, twin->shared)};
 }
 
 /// `vm guard` judges the restored disks like those of any new guest, and starts nothing.
@@ -180,8 +181,9 @@ std::optional<Error> release_copy(const Context& context, const Survey& cluster,
                     "rollback. It is not guarded.\nStart at boot is {}.\n{}",
                     id, had_onboot && !twin ? "on again" : "off", guarding_hint(id))};
     if (twin)
-        outcome.error = Error{
-            fmt::format("Start at boot stays off, because {} has {} too", twin->id, twin->shared)};
+        outcome.error = Error{fmt::format(
+            "Start at boot stays off, because {} has the same uuid, address or disk ({})", twin->id,
+            twin->shared)};
     log_task(context, unguarded_task, id, outcome);
     return std::nullopt;
 }
