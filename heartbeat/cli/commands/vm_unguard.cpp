@@ -138,12 +138,23 @@ bool unguard_on_its_node(const Command& command, ReachedNodes& nodes) {
     return exit == wire::Exit::healthy;
 }
 
+void warn_of_cluster_stop(const api::Vms& reply) {
+    std::vector<std::string> stopped;
+    for (const api::Vm& vm : reply.vms) {
+        if (vm.stops_with_cluster) stopped.push_back(label(vm));
+    }
+    if (!stopped.empty())
+        say("warning: `inquest cluster start` starts no unguarded VM, so these stay off: " +
+            listing(stopped) + "\n");
+}
+
 wire::Exit unguard_all(Command command) {
     const std::string what = "no VM is unguarded";
     Waiting waiting(command.vm.timeout);
     if (const auto behind = catch_up(command, what, waiting)) return refused(*behind);
     const auto reply = ask<api::Vms>(command);
     if (!reply) return refused(reply.error());
+    warn_of_cluster_stop(*reply);
     if (!reply->vms.empty() && !may_go_on("Unguard all VMs, and forget their options?"))
         return refused(what, "you have declined", "`inquest vm export` saves the options");
     ReachedNodes nodes;

@@ -126,6 +126,8 @@ def test_several_vms_and_the_cluster_are_stopped_and_started(lab: Lab) -> None:
             said = lab.must("n2", "inquest", *start).err
             expect("web runs without db" in said, f"{start} names the stopped VM: {said}")
             lab.must("n2", "inquest", "cluster", "stop")
+        said = lab.must("n2", "inquest", "vm", "unguard", "--all").err
+        expect("these stay off: web" in " ".join(said.split()), f"it names what ran: {said}")
 
 
 @needs(bound=400, **MEMBERS)
