@@ -5,6 +5,7 @@ from __future__ import annotations
 import datetime
 import os
 import signal
+import time
 
 import power
 from check import await_all, await_verdict, events, eventually, status, verdict_changes, verdicts
@@ -106,6 +107,7 @@ def cut_off_and_acquitted(lab: Lab, stage: Stage) -> tuple[str, str]:
     stage.explain("n3", "n3")
     lab.heal_all()
     await_condemned(lab, "n3", False)
+    time.sleep(2)  # the two paths return one after the other, and the next step counts verdicts
     await_all(lab, "alive", [*ALL, "n4"])
     return decided(lab, "n3"), ""
 
