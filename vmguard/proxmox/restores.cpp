@@ -141,7 +141,7 @@ void remember_removal(const Context& context, const std::string& id) {
     std::ofstream(removal_records + id) << text;
 }
 
-bool has_returned(const std::string& id, const Keys& settings) {
+bool is_restored_after_removal(const std::string& id, const Keys& settings) {
     return is_same_guest(removal_of(id), settings);
 }
 

@@ -15,7 +15,7 @@ namespace inquest::proxmox {
 void remember_removal(const Context& context, const std::string& id);
 
 /// True if the guest with these settings is one that was removed while it was guarded.
-bool has_returned(const std::string& id, const Keys& settings);
+bool is_restored_after_removal(const std::string& id, const Keys& settings);
 
 /// Handles the first guest of this node that has the ID of a removed one. It must not run beside
 /// the Sweeper.

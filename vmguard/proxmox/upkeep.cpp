@@ -154,7 +154,8 @@ std::optional<Error> unmark(Context& context, const std::string& id) {
     const Guest& guest = cluster->guest(id);
     std::error_code ignored;
     if (guest.node == cluster->self) {
-        if (has_returned(id, guest.settings)) return Error{"it is about to be guarded again"};
+        if (is_restored_after_removal(id, guest.settings))
+            return Error{"it is about to be guarded again"};
         const bool had_onboot = starts_at_boot(original, guest.settings);
         auto why = is_copy(original, guest.settings)
                        ? release_copy(context, *cluster, id)
