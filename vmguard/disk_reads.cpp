@@ -78,6 +78,10 @@ void DiskReads::carry_out(const Tasks& tasks, Hypervisor& hypervisor) {
         hypervisor.count_writes(vm, [this, vm](const domain::WriteCounts& counts) {
             reconciler_.counted_writes(vm, counts);
         });
+    for (const VmUuid& vm : tasks.queue_checks)
+        hypervisor.check_queues(vm, [this, vm](const domain::BusyQueues& queues) {
+            reconciler_.checked_queues(vm, queues);
+        });
     forget_unused_disks();
 }
 

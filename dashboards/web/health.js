@@ -95,6 +95,7 @@ function show_item(row, item, now, view) {
     rebuild(impact, item.impact, () => prose(item.impact));
     const reason =
         item.cause &&
+        !item.what.includes(item.cause) &&
         `${failover && item.code !== 'node-lost' ? 'Fencing' : 'Cause'}: ${sentence(item.cause)}`;
     rebuild(cause, reason, () => prose(reason));
     rebuild(remedy, item.remedy, () => prose(item.remedy));

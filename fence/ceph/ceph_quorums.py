@@ -71,6 +71,16 @@ def storage_names(pools: list[Json], osd_map: Json) -> list[str]:
     return names if plain == pools else [*names, "cephfs:", *cephfs_names(osd_map["fsid"])]
 
 
+def is_stuck(state: str) -> bool:
+    """A request to such a placement group hangs on every host, so no fence would end it.
+
+    Without a manager all groups are `unknown`. The pools' counts cover those that lack copies.
+    """
+    words = set(state.split("+"))
+    lacks_objects = any(word.endswith("_unfound") for word in words)
+    return lacks_objects or words.isdisjoint({"active", "unknown", "undersized"})
+
+
 def pool_quorums(client: Client, osd_map: Json) -> list[Json]:
     """Pools that can spare equally many hosts share one quorum. The tightest comes first."""
     hosts = osds_by_host(client, osd_map)
@@ -102,7 +112,7 @@ def pool_quorums(client: Client, osd_map: Json) -> list[Json]:
     by_spare: dict[int, list[Json]] = {}
     for pool in sorted(pools, key=spare):
         by_spare.setdefault(spare(pool), []).append(pool)
-    return [
+    found: list[Json] = [
         {
             "name": f"Ceph's pool {alike[0]['pool_name']}",
             "needed": len(hosts) - impaired - count,
@@ -111,6 +121,10 @@ def pool_quorums(client: Client, osd_map: Json) -> list[Json]:
         }
         for count, alike in by_spare.items()
     ]
+    if any(is_stuck(one["state_name"]) for one in states):
+        name = "Ceph with an inactive placement group"
+        found.append({"name": name, "needed": 1, "voters": [], "storages": []})
+    return found
 
 
 def quorums(client: Client, _question: Json, answer: Json) -> None:

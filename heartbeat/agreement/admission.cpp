@@ -33,6 +33,10 @@ bool needs_committed_log(const ClusterEntry& entry) {
            std::holds_alternative<Reinvited>(entry.body);
 }
 
+Blocker open_entries_blocker(const Replica& replica) {
+    return replica.voters_settled() ? Blocker::busy : Blocker::change_pending;
+}
+
 Blocker blocker_of(ledger::Refused reason) {
     switch (reason) {
         case ledger::Refused::not_leader: return Blocker::no_coordinator;
@@ -86,6 +90,10 @@ Reply Admission::admit(const ClusterEntry& entry) const {
         reply.blocker = Blocker::coordinator_new;
         return reply;
     }
+    if (replica.now < replica.admits_from) {
+        reply.blocker = open_entries_blocker(replica);
+        return reply;
+    }
     if (const EntryRefusal refusal = check(replica.state, entry); refusal != EntryRefusal::none)
         return refuse(step, entry, refusal);
     reply.blocker = keys.blocker(replica, followers, entry);
@@ -97,10 +105,8 @@ tl::expected<ledger::Event, Blocker> InFlight::propose(const Replica& replica,
                                                        const ClusterEntry& entry) {
     if (replica.awaits_rise() && !std::holds_alternative<LevelSet>(entry.body))
         return tl::unexpected(Blocker::coordinator_new);
-    if (needs_committed_log(entry) && !replica.is_all_committed()) {
-        const bool is_settled = replica.raft.membership().settled_by(replica.raft.committed());
-        return tl::unexpected(is_settled ? Blocker::busy : Blocker::change_pending);
-    }
+    if (needs_committed_log(entry) && !replica.is_all_committed())
+        return tl::unexpected(open_entries_blocker(replica));
     const std::uint64_t number = ++last_number_;
     if (entry.request != RequestId{}) requests_[number] = entry.request;
     last_blocker_ = Blocker::none;

@@ -92,6 +92,7 @@ void Agreement::finish(Step& step) {
         step.emit(Outdated{*version_needed_});
     }
     replica_.follow_timing();
+    replica_.pace_requests();
     requests_.settle(step);
 
     const CoordinatorChanged current{coordinator(), replica_.raft.term().value};
@@ -130,6 +131,7 @@ void Agreement::on(Step& step, const Wake& wake) {
     replica_.last_wake = wake;
     replica_.last_wake_at = step.now();
     replica_.bus_loads_keys = wake.bus_loads_keys;
+    if (wake.bus_loads_keys) followers_.take(replica_, replica_.self(), LoadingReport{});
     if (const auto ahead = seconds_ahead())
         attempts_.holds().date_fences(state(), step.now(), wake.wall_seconds - *ahead);
     const bool waits = campaigns_late(replica_) && step.now() < raft_deadline(replica_);
@@ -137,7 +139,7 @@ void Agreement::on(Step& step, const Wake& wake) {
     requests_.send_due({step, keys_, followers_}, reporter_);
     orders_.issue(step);
     if (is_suspended()) return;
-    if (!awaits_rise()) give_up_needless_orders(step, vms_, orders_);
+    if (!awaits_rise()) give_up_needless_orders(step, vms_, power_, orders_);
     follow_heartbeats(step);
     restored_.ask_if_due(step);
     if (!awaits_rise()) vms_.report_if_due(step, reporter_);
@@ -298,6 +300,8 @@ void Agreement::receive(Step& step, MemberId from, const Request& request) {
         if (is_for_us) followers_.take(replica_, from, *level);
         return;
     }
+    if (const auto* loading = std::get_if<LoadingReport>(&request); loading != nullptr && is_member)
+        return followers_.take(replica_, from, *loading);
     if (const auto* resources = std::get_if<ResourceReport>(&request);
         resources != nullptr && is_member)
         return vms_.take(from, *resources, step.now());

@@ -80,6 +80,10 @@ class Agreement {
     std::optional<std::int64_t> seconds_ahead() const { return reporter_.seconds_ahead(replica_); }
     placement::Hosts vm_hosts() const { return vms_.hosts(replica_); }
 
+    bool is_slow_to_load_keys(MemberId member) const {
+        return followers_.is_slow_to_load(replica_, member);
+    }
+
     // Only the coordinator knows these two; they are empty on other members.
     std::vector<MemberId> level_blockers() const { return followers_.level_blockers(replica_); }
     std::optional<std::uint64_t> applied_by(MemberId member) const {

@@ -96,8 +96,10 @@ void Agreement::notify_parts(const ledger::Entry& entry, const Applied& applied)
         orders_.confirm(replica_, *submitted);
     orders_.on_applied(replica_, entry, read);
     const auto* boot = std::get_if<IncarnationBegun>(&read.body);
-    if (boot != nullptr && applied.outcome == EntryRefusal::none)
+    if (boot != nullptr && applied.outcome == EntryRefusal::none) {
         condemnations_.on_boot_applied(boot->member, replica_.now);
+        power_.booting().on_boot_applied(replica_, boot->member);
+    }
     if (std::holds_alternative<FenceBegun>(read.body) ||
         std::holds_alternative<Condemned>(read.body))
         attempts_.holds().update_from(state(), replica_.now);

@@ -101,6 +101,19 @@ void record_expired_watchdogs(const Condemnations::Context& context) {
     }
 }
 
+/// An order that was repeated and cancelled again ends later than its attempt's timeout. The member
+/// that has it is still there, and will report that.
+bool awaits_cancelled_order(const Condemnations::Context& context, const Condemnation& stands,
+                            const FenceWaits& waits) {
+    if (stands.cause != Cause::silence || !stands.attempt) return false;
+    const auto timeout = awaited_timeout(context.fencing.step.state(), *stands.attempt);
+    return timeout && waits.begun < 2 * (confirmation_lifetime + *timeout + fence_answer_time) &&
+           std::ranges::all_of(stands.attempt->tasks, [&](const FenceTask& task) {
+               return !awaits_device(task) ||
+                      ledger::contains(context.fencing.proposals.fence_executors, task.by);
+           });
+}
+
 /// True if the member is heard, and only an abandoned order or its next report delays the
 /// acquittal. A fence for lost storage that no longer helps gets no new attempt either.
 bool awaits_acquittal(const Condemnations::Context& context, MemberId member,
@@ -112,6 +125,8 @@ bool awaits_acquittal(const Condemnations::Context& context, MemberId member,
         return waits.ended < self_report_grace;
     if (is_condemned_for_storage(replica.state, member))
         return !does_storage_fence_help(context, member);
+    if (awaits_cancelled_order(context, *replica.state.member(member)->condemnation, waits))
+        return true;
     const EntryRefusal refusal = check(replica.state, acquittal(context, *heard));
     if (has_applied_revocations(context, member)) return refusal == EntryRefusal::too_soon;
     return (refusal == EntryRefusal::none || refusal == EntryRefusal::too_soon) &&

@@ -1,5 +1,7 @@
-// Follows which hosts shut down, and whether the other voters are a quorum
-// (placement/going_down.hpp).
+// Follows which hosts shut down, and whose leases end with them (placement/going_down.hpp).
+//
+// A lease lasts while its holder exchanges heartbeats with a lease quorum, if only through other
+// members. Each heartbeat says whom its sender hears, so all nodes work that out alike.
 #pragma once
 
 #include "heartbeat/agreement/replica.hpp"
@@ -7,6 +9,7 @@
 
 #include <map>
 #include <optional>
+#include <utility>
 #include <vector>
 
 namespace inquest::agreement {
@@ -18,33 +21,39 @@ class Departures {
     void keep_announcement(placement::HypervisorStatus& own, Instant now);
     /// Drops that announcement if the machine has stayed up. Call it before each report.
     void expire_announcement(placement::HypervisorStatus& own, Instant now) const;
-    /// Notes whom this node hears.
+    /// Notes who hears whom.
     void update_from(const Replica& replica);
     /// Sets Host::is_leaving and Host::quorum.
     void complete(const Replica& replica, placement::Hosts& hosts) const;
 
  private:
-    using Members = FixedVector<MemberId, members_max>;
+    using Members = std::vector<MemberId>;
 
-    /// The voters that do not shut down.
-    struct Voters {
-        int staying = 0;      ///< their votes can be relied on
-        int partitioned = 0;  ///< alive, but not among those reached
-        /// The silences of those whose daemon may be restarting.
-        std::vector<Duration> restarting;
-    };
-
-    Voters count_voters(const Replica& replica, const placement::Hosts& hosts,
-                        const Members& reached) const;
-    Voters voters_for_staying_host(const Replica& replica, const placement::Hosts& hosts) const;
-    Voters voters_for_leaving_host(const Replica& replica, const placement::Hosts& hosts) const;
-    Instant last_heard(const Replica& replica, MemberId member) const;
-    /// Only voters that were heard `within` that time give reason for doubt.
-    placement::QuorumOutlook outlook(const Replica& replica, const placement::Hosts& hosts,
-                                     Duration within) const;
+    Duration silence_of(const Replica& replica, MemberId member) const;
+    /// The votes that `member` reaches among `members`. Silences and cuts that are shorter than
+    /// `grace` do not count.
+    std::size_t votes_of(const Replica& replica, MemberId member, Members members,
+                         Duration grace) const;
+    /// The most that any of them reaches.
+    std::size_t most_votes(const Replica& replica, const Members& members, Duration grace) const;
+    /// Of the lease of `member`, or of the best one without it.
+    placement::QuorumOutlook outlook(const Replica& replica, std::optional<MemberId> member,
+                                     const Members& staying, Duration grace) const;
+    /// Of all leases that guests depend on.
+    placement::QuorumOutlook worst_outlook(const Replica& replica, const Members& staying,
+                                           Duration grace) const;
+    /// Of the leases that depend on this node, which shuts down.
+    placement::QuorumOutlook own_outlook(const Replica& replica, const placement::Hosts& hosts,
+                                         const Members& staying) const;
+    std::size_t returning_votes(const Replica& replica, const placement::Hosts& hosts,
+                                const Members& staying) const;
+    bool postpones_reboot(const Replica& replica, const placement::Hosts& hosts,
+                          const Members& staying) const;
 
     std::map<MemberId, Instant> last_heard_;
-    std::optional<Instant> isolated_at_;  ///< when this node last heard nobody
+    std::map<std::pair<MemberId, MemberId>, Instant> cut_since_;  ///< as Reachability::cuts
+    std::optional<Instant> isolated_at_;  ///< when this node last reached no lease quorum
+    std::optional<bool> has_restarted_;   ///< an earlier daemon has run in this boot
     placement::Findings announced_;
     Instant announced_at_{};
 };

@@ -59,15 +59,30 @@ bool answers_only_others(const std::vector<DeviceProbe>& probes, MemberId self, 
     return fails_here && works_elsewhere;
 }
 
-/// A panic leaves no time to ask a device, and shows the same.
+/// A panic leaves no time to ask a device, and shows the same. The "on" of a host that may be
+/// booting says nothing of the time when it fell silent.
 bool was_found_on(const FenceAttempts::Context& context, const AgreedMember& target,
                   const FenceBegun& begun) {
-    const ClusterState& state = context.step.state();
+    const Replica& replica = context.step.replica();
+    const ClusterState& state = replica.state;
     if (begun.number > 1 || begun.reported_off) return false;
     const Cause cause = target.condemnation->cause;
-    return cause == Cause::panic ||
-           (cause == Cause::silence &&
-            context.power.has_found_on(state, target, target.fence.levels[begun.fence_level]));
+    if (cause == Cause::panic) return true;
+    if (context.power.booting().may_be_booting(replica, target.id)) return false;
+    if (cause == Cause::no_lease)
+        return ledger::contains(replica.reachability.heard_by_any, target.id);
+    return cause == Cause::silence &&
+           std::ranges::any_of(target.fence.levels, [&](const FenceLevel& level) {
+               return context.power.has_found_on(state, target, level);
+           });
+}
+
+/// Empties the fence levels that switch power, so that none begins and all keep their numbers.
+AgreedMember without_power_levels(const ClusterState& state, AgreedMember member) {
+    for (FenceLevel& level : member.fence.levels) {
+        if (!power_devices(state, level).empty()) level.clear();
+    }
+    return member;
 }
 
 /// A node without current verdicts still knows whose heartbeats reach it.
@@ -193,9 +208,12 @@ std::optional<ClusterEntry> FenceAttempts::next_entry(const Context& context,
         .is_target_heard = is_heard(context.proposals, target.id),
         .is_hold_due = !condemnation.hold_lifted &&
                        holds_.hold_for(hold_context(context), target) != Hold::none};
+    const bool is_spared =
+        !planning.fence_level_reporting_off && context.power.booting().spares(replica, target);
+    const AgreedMember planned = is_spared ? without_power_levels(replica.state, target) : target;
     auto begun = context.orders.is_in_boot_grace(replica, condemnation)
                      ? std::nullopt
-                     : next_fence(replica.state, target, planning, waits);
+                     : next_fence(replica.state, planned, planning, waits);
     const auto age = holds_.last_fence_age(replica.state, condemnation.index, replica.now);
     std::optional<ClusterEntry> entry;
     if (begun) {

@@ -4,6 +4,8 @@
 #include "heartbeat/core/cluster/fence_planning.hpp"
 #include "heartbeat/core/cluster/fence_rules.hpp"
 #include "heartbeat/core/cluster/power_off_rules.hpp"
+#include "heartbeat/core/cluster/power_on_rules.hpp"
+#include "heartbeat/ledger/membership.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -32,6 +34,27 @@ bool awaits_any_device(const ClusterState& state) {
 /// By then a node that has booted has reported that to the current coordinator.
 Instant boots_reported(const Replica& replica) {
     return after(replica.coordinator_since, self_report_grace);
+}
+
+bool is_any_boot_heard(const Reachability& reachability, MemberId member) {
+    return ledger::contains(reachability.heard, member) ||
+           ledger::contains(reachability.heard_by_any, member);
+}
+
+/// True if the heard node can rejoin as it is. A boot that a device may have cut off cannot, so
+/// its power-off goes on.
+bool can_rejoin(const Reachability& reachability, const AgreedMember& heard) {
+    const Condemnation& stands = *heard.condemnation;
+    if (!stands.requested_by.empty()) return false;
+    if (!ledger::contains(reachability.heard_by_any, heard.id)) return true;
+    return stands.cause == Cause::silence && stands.freed_vms.empty() &&
+           stands.fenced_storages.empty() &&
+           std::ranges::none_of(attempts_of(stands), [](const FenceAttempt* attempt) {
+               return std::ranges::any_of(attempt->tasks, [](const FenceTask& task) {
+                   return task.result == FenceStatus::done ||
+                          (awaits_device(task) && task.proves == FenceProof::storage);
+               });
+           });
 }
 
 }  // namespace
@@ -111,9 +134,15 @@ std::map<FenceRequestId, FenceRequest> FenceOrders::due_orders(const Replica& re
     return all;
 }
 
+bool FenceOrders::is_unissued(const FenceRequestId& id) const {
+    const auto issued = issued_.find(id);
+    return issued == issued_.end() ||
+           (issued->second.stage == Issued::Stage::to_repeat && !issued->second.result);
+}
+
 bool FenceOrders::has_unissued(const Replica& replica) const {
     return std::ranges::any_of(due_orders(replica),
-                               [&](const auto& order) { return !issued_.contains(order.first); });
+                               [&](const auto& order) { return is_unissued(order.first); });
 }
 
 /// An attempt from before this daemon's start may have outlasted a power cut of the site, and the
@@ -123,6 +152,28 @@ bool FenceOrders::waits_for_boot_report(const Replica& replica, const FenceReque
         !own_boot_index_ || order.id.attempt <= std::max(*own_boot_index_, replica.restored_last);
     return is_old && replica.state.member(order.target)->condemnation->requested_by.empty() &&
            replica.now < boots_reported(replica);
+}
+
+/// An order that was given while its node was heard goes on: being heard has not acquitted it.
+void FenceOrders::review(Step& step, const FenceRequest& order) {
+    const auto found = issued_.find(order.id);
+    if (found == issued_.end() || found->second.result) return;
+    Issued& issued = found->second;
+    const Replica& replica = step.replica();
+    const AgreedMember& target = *replica.state.member(order.target);
+    const bool is_heard = is_any_boot_heard(replica.reachability, target.id);
+    issued.has_missed_node = issued.has_missed_node || !is_heard;
+    const bool is_back =
+        is_heard && issued.has_missed_node && can_rejoin(replica.reachability, target);
+    if (issued.stage == Issued::Stage::runs) {
+        if (!is_back) return;
+        step.emit(DropFence{order.id});
+    }
+    const bool is_needed = !is_back && target.condemnation->receipt == Receipt::none;
+    issued.stage = is_needed ? Issued::Stage::to_repeat : Issued::Stage::cancelled;
+    if (replica.now >= issued.ends)
+        issued.result = {order.id, FenceStatus::failed,
+                         "cancelled, because the node was heard again"};
 }
 
 void FenceOrders::issue(Step& step) {
@@ -135,19 +186,24 @@ void FenceOrders::issue(Step& step) {
         return is_gone;
     });
     for (const auto& [id, order] : orders) {
+        review(step, order);
         if (contradiction_of(*replica.state.member(order.target), order.device.name) == nullptr)
             continue;
         const auto [issued, is_new] = issued_.try_emplace(id);
-        if (!is_new && !issued->second) step.emit(DropFence{id});
-        issued->second = FenceResult{id, FenceStatus::failed, "it does not switch this node"};
+        if (!is_new && !issued->second.result) step.emit(DropFence{id});
+        issued->second.result = {id, FenceStatus::failed, "it does not switch this node"};
     }
     if (replica.status != Replica::Status::member || replica.coordinator() == no_member_id) return;
     if (!has_recent_read_barrier(replica, replica.now)) return;
     for (auto& [id, order] : orders) {
         if (waits_for_boot_report(replica, order)) continue;
-        if (!issued_.try_emplace(id).second) continue;
-        // An earlier run of this daemon may have issued it.
-        if (id.attempt <= replica.restored_last) order.check_first = true;
+        if (!is_unissued(id)) continue;
+        const bool is_repeated = issued_.contains(id);
+        // An earlier run of this daemon may have issued it too.
+        if (id.attempt <= replica.restored_last || is_repeated) order.check_first = true;
+        issued_[id] = {.ends = after(replica.now, order.device.timeout + fence_answer_time),
+                       .has_missed_node = !is_any_boot_heard(replica.reachability, order.target),
+                       .is_repeated = is_repeated};
         step.emit(std::move(order));
     }
 }
@@ -161,13 +217,18 @@ Instant FenceOrders::next_deadline(const Replica& replica) const {
 
 void FenceOrders::take(const FenceResult& result) {
     const auto issued = issued_.find(result.id);
-    if (issued != issued_.end() && result.result != FenceStatus::awaited) issued->second = result;
+    if (issued == issued_.end() || result.result == FenceStatus::awaited) return;
+    FenceResult& taken = issued->second.result.emplace(result);
+    // The node was heard, so the cancelled order may be what has switched it off.
+    if (issued->second.is_repeated && taken.result == FenceStatus::done)
+        taken.why = found_on_remark;
 }
 
 std::optional<FenceResultRecorded> FenceOrders::unrecorded_result(const Replica& replica) const {
     for (const AgreedMember& target : replica.state.members) {
         if (!target.condemnation) continue;
-        for (const auto& [id, result] : issued_) {
+        for (const auto& [id, issued] : issued_) {
+            const std::optional<FenceResult>& result = issued.result;
             if (!result || find_attempt(*target.condemnation, id.attempt) == nullptr) continue;
             return FenceResultRecorded{.member = target.id,
                                        .condemnation = target.condemnation->index,

@@ -5,6 +5,10 @@
 // A stale state may hold an attempt whose target has long since recovered. So an order is issued
 // only while the state is confirmed as current, and the caller commits a NoChange while
 // needs_barrier().
+//
+// An order is cancelled when its node is heard again. The device may have got it already, so its
+// failure is reported only at its timeout. Until then the node is neither acquitted nor given a VM.
+// If it falls silent again, the order is repeated.
 #pragma once
 
 #include "heartbeat/agreement/step.hpp"
@@ -50,11 +54,23 @@ class FenceOrders {
         Instant proposed_at{};
     };
 
+    struct Issued {
+        enum class Stage : std::uint8_t { runs, cancelled, to_repeat };
+
+        std::optional<FenceResult> result{};
+        Stage stage = Stage::runs;
+        Instant ends{};
+        bool has_missed_node = false;  ///< at some time since the order was given
+        bool is_repeated = false;
+    };
+
+    void review(Step& step, const FenceRequest& order);
+    bool is_unissued(const FenceRequestId& id) const;
     std::map<FenceRequestId, FenceRequest> due_orders(const Replica& replica) const;
     bool has_unissued(const Replica& replica) const;
     bool waits_for_boot_report(const Replica& replica, const FenceRequest& order) const;
 
-    std::map<FenceRequestId, std::optional<FenceResult>> issued_;
+    std::map<FenceRequestId, Issued> issued_;
     bool has_new_orders_ = false;
     std::optional<Instant> confirmed_at_;  ///< the state has every commit before this instant
     OwnAttempt own_attempt_;

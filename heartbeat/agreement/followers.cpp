@@ -19,6 +19,7 @@ void Followers::on_applied(const ClusterState& state) {
 void Followers::forget_removed(const ClusterState& state) {
     const auto is_removed = [&](const auto& one) { return state.member(one.first) == nullptr; };
     std::erase_if(progress_, is_removed);
+    std::erase_if(loading_, is_removed);
     std::erase_if(levels_, is_removed);
 }
 
@@ -38,23 +39,44 @@ void Followers::take(const Replica& replica, MemberId from, const LevelReport& r
     levels_[from] = {report.level, replica.now};
 }
 
+void Followers::take(const Replica& replica, MemberId from, const LoadingReport& report) {
+    const auto [known, is_first] = loading_.try_emplace(from);
+    Loading& loading = known->second;
+    const bool goes_on = !is_first && replica.now - loading.when < replica.settings.report_interval;
+    loading = {report.index, goes_on ? loading.since : replica.now, replica.now};
+}
+
+bool Followers::is_slow_to_load(const Replica& replica, MemberId member) const {
+    const auto known = loading_.find(member);
+    const Duration interval = replica.settings.report_interval;
+    return known != loading_.end() && replica.now - known->second.when < interval &&
+           known->second.when - known->second.since >= 2 * interval;
+}
+
 bool Followers::has_applied(const Replica& replica, MemberId member, std::uint64_t index) const {
+    const auto known = loading_.find(member);
+    return has_loaded(replica, member, index) ||
+           (known != loading_.end() && known->second.index >= index &&
+            is_recent(replica, known->second.when));
+}
+
+bool Followers::has_loaded(const Replica& replica, MemberId member, std::uint64_t index) const {
     const auto known = progress_.find(member);
     return known != progress_.end() && known->second.index >= index &&
            is_recent(replica, known->second.when);
 }
 
-bool Followers::have_all_applied(const Replica& replica, std::uint64_t index) const {
+bool Followers::have_all_loaded(const Replica& replica, std::uint64_t index) const {
     if (replica.bus_loads_keys) return false;
     return std::ranges::all_of(replica.state.members, [&](const AgreedMember& member) {
         return member.id == replica.self() ||
                member.join_state == AgreedMember::JoinState::invited ||
-               has_applied(replica, member.id, index);
+               has_loaded(replica, member.id, index);
     });
 }
 
 std::optional<std::uint64_t> Followers::applied_by(const Replica& replica, MemberId member) const {
-    if (!replica.coordinates() || !has_applied(replica, member, 0)) return std::nullopt;
+    if (!replica.coordinates() || !has_loaded(replica, member, 0)) return std::nullopt;
     return progress_.find(member)->second.index;
 }
 

@@ -23,12 +23,17 @@ class Followers {
     /// Replies with the time of day, and emits Diverged once for an index whose hash differs.
     void take(Step& step, MemberId from, const ProgressReport& report);
     void take(const Replica& replica, MemberId from, const LevelReport& report);
+    void take(const Replica& replica, MemberId from, const LoadingReport& report);
 
     /// True if the member has lately reported this index or a later one.
     bool has_applied(const Replica& replica, MemberId member, std::uint64_t index) const;
+    /// The same, and its bus has the keys of that state.
+    bool has_loaded(const Replica& replica, MemberId member, std::uint64_t index) const;
     /// The same for every member that has joined, lost ones included. False while this node's own
     /// bus loads keys.
-    bool have_all_applied(const Replica& replica, std::uint64_t index) const;
+    bool have_all_loaded(const Replica& replica, std::uint64_t index) const;
+    /// True if the member's bus has been loading keys for several reports. Every member knows that.
+    bool is_slow_to_load(const Replica& replica, MemberId member) const;
     std::optional<std::uint64_t> applied_by(const Replica& replica, MemberId member) const;
 
     /// The entry that raises the level to what every joined member reads, lost ones included. For
@@ -43,6 +48,11 @@ class Followers {
         Instant when{};
         std::uint64_t diverged_at = 0;  ///< of the last Diverged
     };
+    struct Loading {
+        std::uint64_t index = 0;
+        Instant since{};
+        Instant when{};
+    };
     struct ReadLevel {
         Level level = 0;
         Instant when{};
@@ -50,6 +60,7 @@ class Followers {
     Level level_of(const Replica& replica, MemberId member) const;
 
     std::map<MemberId, Progress> progress_;
+    std::map<MemberId, Loading> loading_;
     std::map<MemberId, ReadLevel> levels_;
     std::array<ProgressReport, 256> own_hashes_{};  ///< by index modulo the size
 };

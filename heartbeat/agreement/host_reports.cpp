@@ -72,8 +72,10 @@ void HostReports::take(MemberId from, const ResourceReport& report, Instant now)
         known.findings = nullptr;
         known.findings_digest = 0;
     }
-    // A new boot reports before the ledger has it. The next entry notes what the host still owns.
-    if (now - known.heard > placement::report_age_max) known.owned.clear();
+    const bool is_known_boot = known.heard - known.follows_since >= placement::report_age_max;
+    if (!known.report || now - known.heard > placement::report_age_max ||
+        (!report.has_coordinator && !is_known_boot))
+        known.follows_since = now;
     known.report = report;
     known.heard = now;
     if (report.resources.ready) {
@@ -96,13 +98,18 @@ void HostReports::take(MemberId from, const FindingReport& report) {
 
 void HostReports::update_from(const ClusterState& state) {
     std::erase_if(known_, [&](const auto& one) { return state.member(one.first) == nullptr; });
+    const auto has_not_crashed = [&](const VmUuid& uuid) {
+        const GuardedVm* vm = state.vms.vm(uuid);
+        return vm == nullptr || vm->failures.empty() || vm->failures.back().epoch != vm->epoch ||
+               vm->failures.back().what != VmFailure::What::crashed;
+    };
     for (const AgreedMember& member : state.members) {
         Known& known = known_[member.id];
         if (std::exchange(known.boot, member.incarnation) != member.incarnation) {
             known.owned.clear();
             // A shutdown may have stopped the guests of all hosts. They start as from cold.
             if (known.has_shut_down) {
-                for (auto& other : known_) other.second.owned.clear();
+                for (auto& other : known_) std::erase_if(other.second.owned, has_not_crashed);
             }
         }
         known.has_shut_down = member.departure != Departure::none;
@@ -132,8 +139,9 @@ placement::Hosts HostReports::hosts(Instant now) const {
         for (const auto& [vm, when] : known.lacked) {
             if (now - when < placement::last_node_wait) all.back().lately_lacking.push_back(vm);
         }
-        // After a cold start a host may report before the ledger has its new boot.
-        if (known.ready) all.back().owned_since_boot.assign(known.owned.begin(), known.owned.end());
+        // A new boot reports for a moment before the ledger has it.
+        if (known.heard - known.follows_since >= placement::report_age_max)
+            all.back().owned_since_boot.assign(known.owned.begin(), known.owned.end());
     }
     return all;
 }

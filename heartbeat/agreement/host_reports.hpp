@@ -48,6 +48,7 @@ class HostReports {
         std::optional<Instant> ready;  ///< the last report that said so
         Instant ready_since;           ///< the first of an unbroken row of such reports
         Instant had_coordinator;       ///< the same
+        Instant follows_since;         ///< the first of an unbroken row of reports with one
         std::shared_ptr<const placement::Findings> findings;
         std::uint64_t findings_digest = 0;
         std::set<placement::Finding> arriving;

@@ -45,13 +45,11 @@ std::uint64_t promotable_from(const Replica& replica) {
 }
 
 /// True for an owner of VMs that takes no entries, as with a bad disk. If it is not heard either,
-/// it returns or is condemned, so nothing waits for it without end.
+/// it returns or is condemned; in maintenance mode only a person condemns it.
 bool is_left_behind(const Replica& replica, const AgreedMember& member) {
     const ClusterState& state = replica.state;
-    if (state.armed != Armed::yes || member.condemnation || replica.is_responsive(member.id))
-        return false;
-    return owns_any(state, member.id) && (ledger::contains(replica.reachability.heard, member.id) ||
-                                          !is_exempt_from_fencing(state, member));
+    return state.armed == Armed::yes && !member.condemnation && !replica.is_responsive(member.id) &&
+           owns_any(state, member.id);
 }
 
 /// True if an owner would miss this change and then discard all grants, so that its guests end.
@@ -119,7 +117,7 @@ std::vector<ClusterEntry::Body> KeysAndVotes::due(const Replica& replica,
     });
     // A member without the new key could hear no one once it signs, and could not even learn it.
     const KeyNumber waiting = replica.state.key_waiting;
-    if (waiting != KeyNumber{} && followers.have_all_applied(replica, changed_at_))
+    if (waiting != KeyNumber{} && followers.have_all_loaded(replica, changed_at_))
         all.emplace_back(KeyTakesOver{waiting});
     const auto& spare = replica.last_wake.spare_key;
     if (spare && shall_replace_token_key(replica, followers))
@@ -141,7 +139,7 @@ bool KeysAndVotes::shall_replace_token_key(const Replica& replica,
                (member.condemnation || !replica.is_responsive(member.id));
     };
     return std::ranges::none_of(state.members, is_away) &&
-           followers.have_all_applied(replica, changed_at_);
+           followers.have_all_loaded(replica, changed_at_);
 }
 
 /// Promotions come first while a vote is free, so that the cluster has as many voters as it can. A
@@ -160,7 +158,7 @@ std::vector<ClusterEntry::Body> KeysAndVotes::vote_changes(const Replica& replic
         if (does && !should) demotions.emplace_back(VoteSet{member.id, Vote::no});
         if (does || !should) continue;
         const bool is_ready =
-            member.id == replica.self() || followers.has_applied(replica, member.id, ready_from);
+            member.id == replica.self() || followers.has_loaded(replica, member.id, ready_from);
         if (is_ready) promotions.emplace_back(VoteSet{member.id, Vote::yes});
     }
     if (votes < voters_max && !promotions.empty()) return promotions;
@@ -181,15 +179,15 @@ Blocker KeysAndVotes::blocker(const Replica& replica, const Followers& followers
 bool KeysAndVotes::outruns_keys(const Replica& replica, const Followers& followers,
                                 const ClusterEntry& entry) const {
     if (std::holds_alternative<KeyAdded>(entry.body))
-        return !followers.have_all_applied(replica, changed_at_);
+        return !followers.have_all_loaded(replica, changed_at_);
     if (const auto* joined = std::get_if<Joined>(&entry.body))
-        return !followers.has_applied(replica, joined->member, changed_at_);
+        return !followers.has_loaded(replica, joined->member, changed_at_);
     if (!std::holds_alternative<Removed>(entry.body)) return false;
     return replica.bus_loads_keys ||
            std::ranges::any_of(replica.state.members, [&](const AgreedMember& member) {
                return member.join_state == AgreedMember::JoinState::joined &&
-                      followers.has_applied(replica, member.id, 0) &&
-                      !followers.has_applied(replica, member.id, changed_at_);
+                      followers.has_loaded(replica, member.id, 0) &&
+                      !followers.has_loaded(replica, member.id, changed_at_);
            });
 }
 
@@ -208,8 +206,10 @@ bool KeysAndVotes::keeps_quorum(const Replica& replica, const Followers& followe
         if (member.votes != Vote::yes || !counts) continue;
         ++voters;
         if (member.id == gone) continue;
+        // A fence drops no key, so a bus that still loads one goes on being heard.
         const bool has_keys =
-            member.id == replica.self() || followers.has_applied(replica, member.id, changed_at_);
+            member.id == replica.self() || followers.has_loaded(replica, member.id, changed_at_) ||
+            (condemned != nullptr && followers.has_applied(replica, member.id, changed_at_));
         with_keys += has_keys ? 1 : 0;
     }
     return voters == 0 || has_quorum(with_keys, voters);

@@ -15,6 +15,7 @@ constexpr std::uint8_t a_resource_report = 6;
 constexpr std::uint8_t a_finding = 7;
 constexpr std::uint8_t a_grant_age = 8;
 constexpr std::uint8_t a_log_query = 9;
+constexpr std::uint8_t a_loading_report = 10;
 constexpr std::uint8_t a_reply = 1;
 constexpr std::uint8_t a_clock = 2;
 constexpr std::uint8_t a_log_status = 3;
@@ -23,6 +24,11 @@ template <typename Pack>
 void fields(Pack& pack, typename Pack::template Of<ProgressReport>& report) {
     pack.number(report.index);
     pack.number(report.hash);
+}
+
+template <typename Pack>
+void fields(Pack& pack, typename Pack::template Of<LoadingReport>& report) {
+    pack.number(report.index);
 }
 
 template <typename Pack>
@@ -130,6 +136,9 @@ wire::Bytes encode(const Request& request) {
     } else if (const auto* report = std::get_if<ProgressReport>(&request)) {
         writer.number(a_report);
         fields(writer, *report);
+    } else if (const auto* loading = std::get_if<LoadingReport>(&request)) {
+        writer.number(a_loading_report);
+        fields(writer, *loading);
     } else if (const auto* resources = std::get_if<ResourceReport>(&request)) {
         writer.number(a_resource_report);
         fields(writer, *resources);
@@ -155,6 +164,7 @@ wire::Bytes encode(const Request& request) {
 std::optional<Request> decode_request(std::span<const std::byte> bytes) {
     const std::uint8_t kind = kind_of(bytes);
     if (kind == a_report) return decode_as<ProgressReport, Request>(bytes.subspan(2));
+    if (kind == a_loading_report) return decode_as<LoadingReport, Request>(bytes.subspan(2));
     if (kind == a_resource_report) return decode_as<ResourceReport, Request>(bytes.subspan(2));
     if (kind == a_finding) return decode_as<FindingReport, Request>(bytes.subspan(2));
     if (kind == a_level) return decode_as<LevelReport, Request>(bytes.subspan(2));

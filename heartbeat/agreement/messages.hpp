@@ -18,12 +18,20 @@ namespace inquest::agreement {
 /// Selects the decoder. The bus has the same channels.
 enum class Channel : std::uint8_t { ledger, snapshot, request, reply };
 
-/// The sender has applied the log durably up to this index, and it has this hash.
+/// The sender has applied the log durably up to this index, and it has this hash. Its bus has the
+/// keys of that state.
 struct ProgressReport {
     std::uint64_t index = 0;
     std::uint64_t hash = 0;
 
     friend bool operator==(const ProgressReport&, const ProgressReport&) = default;
+};
+
+/// The sender has applied the log durably up to this index, but its bus still loads the keys.
+struct LoadingReport {
+    std::uint64_t index = 0;
+
+    friend bool operator==(const LoadingReport&, const LoadingReport&) = default;
 };
 
 /// The sender's program reads this level and all below it. It is sent while the cluster's level is
@@ -73,10 +81,11 @@ struct LogStatus {
     friend bool operator==(const LogStatus&, const LogStatus&) = default;
 };
 
-/// ResourceReport, FindingReport, PowerOffReport and LogQuery go to all members; the others go to
-/// the coordinator.
-using Request = std::variant<ClusterEntry, ProgressReport, ResourceReport, LevelReport,
-                             PowerOffReport, FindingReport, GrantAgeReport, LogQuery>;
+/// ResourceReport, FindingReport, PowerOffReport, LogQuery and LoadingReport go to all members; the
+/// others go to the coordinator.
+using Request =
+    std::variant<ClusterEntry, ProgressReport, ResourceReport, LevelReport, PowerOffReport,
+                 FindingReport, GrantAgeReport, LogQuery, LoadingReport>;
 
 /// The coordinator's reply to a request that is not applied yet: it is refused, or waits.
 struct Reply {

@@ -8,6 +8,9 @@
 namespace inquest::agreement {
 namespace {
 
+/// Longer than any order lasts. It bounds what a wrong clock of day can yield.
+constexpr std::int64_t age_seconds_max = 3600;
+
 bool reports_no_hung_storage(const placement::Hosts& hosts, MemberId member) {
     using placement::Finding;
     const auto host = std::ranges::find(hosts, member, &placement::Host::member);
@@ -40,32 +43,42 @@ void give_up_power_orders(Step& step, const FenceAttempt& attempt, FenceOrders& 
     }
 }
 
-/// A host that is heard, or was found on, has not lost its power.
-void give_up_after_cut(Step& step, const AgreedMember& member, FenceOrders& orders) {
+/// A host that is heard, or was found on, has not lost its power. A device that was silent before
+/// the condemnation gets no time: it would answer only when the power has returned.
+void give_up_after_cut(Step& step, const AgreedMember& member, const PowerEvidence& power,
+                       FenceOrders& orders) {
     const Replica& replica = step.replica();
     const Condemnation& stands = *member.condemnation;
     if (stands.receipt != Receipt::storage_cut || stands.cause != Cause::silence ||
         !stands.requested_by.empty() || !stands.freed_vms.empty() || stands.was_found_on ||
         ledger::contains(replica.reachability.heard, member.id))
         return;
+    const std::int64_t now = replica.wall_seconds();
+    const std::chrono::seconds age(now -
+                                   std::clamp(stands.wall_seconds, now - age_seconds_max, now));
+    const std::vector<std::string> silent = power.silent_devices(member, replica.now - age);
     for (const FenceAttempt* attempt : attempts_of(stands)) {
         Duration time = replica.state.timing.lease / 2;
+        bool are_all_silent = true;
         for (const FenceTask& task : attempt->tasks) {
+            if (awaits_device(task) && std::ranges::count(silent, task.method.device) == 0)
+                are_all_silent = false;
             if (const FenceDevice* device = replica.state.device(task.method.device))
                 time += configured_waits(*device);
         }
-        if (has_had_its_time(replica, *attempt, time))
+        if (are_all_silent || has_had_its_time(replica, *attempt, time))
             give_up_power_orders(step, *attempt, orders, "no answer, and its VMs are free");
     }
 }
 
 }  // namespace
 
-void give_up_needless_orders(Step& step, const VmOwnership& vms, FenceOrders& orders) {
+void give_up_needless_orders(Step& step, const VmOwnership& vms, const PowerEvidence& power,
+                             FenceOrders& orders) {
     const Replica& replica = step.replica();
     for (const AgreedMember& member : replica.state.members) {
         const auto& stands = member.condemnation;
-        if (stands) give_up_after_cut(step, member, orders);
+        if (stands) give_up_after_cut(step, member, power, orders);
         if (!stands || stands->cause != Cause::lost_storage || !stands->requested_by.empty() ||
             stands->receipt != Receipt::none)
             continue;

@@ -7,10 +7,12 @@
 #pragma once
 
 #include "heartbeat/agreement/fence_orders.hpp"
+#include "heartbeat/agreement/power_evidence.hpp"
 #include "heartbeat/agreement/vm_ownership.hpp"
 
 namespace inquest::agreement {
 
-void give_up_needless_orders(Step& step, const VmOwnership& vms, FenceOrders& orders);
+void give_up_needless_orders(Step& step, const VmOwnership& vms, const PowerEvidence& power,
+                             FenceOrders& orders);
 
 }  // namespace inquest::agreement

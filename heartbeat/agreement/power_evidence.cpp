@@ -2,10 +2,13 @@
 
 #include "heartbeat/core/cluster/power_off_rules.hpp"
 
+#include <algorithm>
+
 namespace inquest::agreement {
 
 void PowerEvidence::poll(Step& step) {
     const Replica& replica = step.replica();
+    booting_.follow_heartbeats(replica);
     for (PowerReported& seen :
          monitor_.unrecorded(replica.state, replica.reachability, step.now())) {
         const ClusterEntry entry = replica.own_entry(std::move(seen));
@@ -20,6 +23,12 @@ void PowerEvidence::poll(Step& step) {
 
 std::optional<PowerOffReport> PowerEvidence::take(const Replica& replica,
                                                   const PowerResult& result) {
+    // A device that has answered since the loss has not lost its power.
+    const AgreedMember* target = replica.state.member(result.target);
+    if (target != nullptr &&
+        (result.power == Power::unknown ||
+         std::ranges::count(silent_devices(*target, replica.now), result.device) > 0))
+        booting_.take(replica, result);
     return monitor_.take(result, replica.state, replica.reachability);
 }
 

@@ -2,6 +2,7 @@
 // members, and has each "on" recorded in the log.
 #pragma once
 
+#include "heartbeat/agreement/booting_hosts.hpp"
 #include "heartbeat/agreement/power_monitor.hpp"
 #include "heartbeat/agreement/step.hpp"
 
@@ -46,8 +47,12 @@ class PowerEvidence {
         return monitor_.has_found_on(state, member, level);
     }
 
+    BootingHosts& booting() { return booting_; }
+    const BootingHosts& booting() const { return booting_; }
+
  private:
     PowerMonitor monitor_;
+    BootingHosts booting_;
     /// The index of each PowerReported that this node has proposed, by member and device.
     std::map<std::pair<MemberId, std::string>, std::uint64_t> proposed_;
 };

@@ -21,9 +21,12 @@ bool has_lost_boot_counter(const Replica& replica) {
 void ProgressReporter::report_if_due(Step& step) {
     const Replica& replica = step.replica();
     const MemberId coordinator = replica.coordinator();
-    if (step.now() < due_ || coordinator == no_member_id || replica.coordinates()) return;
+    if (step.now() < due_ || coordinator == no_member_id) return;
+    if (replica.coordinates() && !replica.bus_loads_keys) return;
     due_ = step.now() + replica.settings.poll_interval();
     if (!has_keys_of_state(replica) || has_lost_boot_counter(replica)) return;
+    if (replica.bus_loads_keys) report_loading(step);
+    if (replica.coordinates()) return;
     if (replica.is_durable() && !replica.bus_loads_keys) {
         durable_ = {replica.state.index, replica.state.hash};
         due_ = step.now() + replica.settings.report_interval;
@@ -31,6 +34,16 @@ void ProgressReporter::report_if_due(Step& step) {
     sent_index_ = replica.state.index;
     step.send(coordinator, durable_);
     if (replica.state.level < supported_level) step.send(coordinator, LevelReport{supported_level});
+}
+
+/// Every member gets the report, so that each can name the node that a key waits for.
+void ProgressReporter::report_loading(Step& step) {
+    const Replica& replica = step.replica();
+    if (replica.state.level < 5) return;
+    if (replica.is_durable()) loading_.index = replica.state.index;
+    for (const AgreedMember& member : replica.state.members) {
+        if (member.id != replica.self()) step.send(member.id, loading_);
+    }
 }
 
 void ProgressReporter::take(const Replica& replica, MemberId from, const ClockReport& clock) {

@@ -2,8 +2,8 @@
 // that its program reads. The reply carries the coordinator's time of day.
 //
 // The coordinator drops keys and gives votes because of a report. So a node reports only what no
-// crash can undo and what its bus has followed, and nothing while it lacks a key or while its
-// heartbeats are refused.
+// crash can undo, and nothing while it lacks a key or while its heartbeats are refused. While its
+// bus loads keys, the ProgressReport keeps its index, and a LoadingReport has the newer one.
 #pragma once
 
 #include "heartbeat/agreement/step.hpp"
@@ -36,7 +36,10 @@ class ProgressReporter {
     }
 
  private:
+    void report_loading(Step& step);
+
     ProgressReport durable_;
+    LoadingReport loading_;
     Instant due_;
     Instant answered_;              ///< or the start
     std::uint64_t sent_index_ = 0;  ///< applied when the last report left

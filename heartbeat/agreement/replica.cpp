@@ -47,6 +47,13 @@ void Replica::follow_timing() {
     raft.set_timeouts(settings.ledger);
 }
 
+void Replica::pace_requests() {
+    if (!coordinates() || is_all_committed())
+        all_committed_at = now;
+    else if (now - all_committed_at > settings.ledger.election_max)
+        admits_from = now + 2 * settings.poll_interval();
+}
+
 std::int64_t Replica::wall_seconds() const {
     return last_wake.wall_seconds + (now - last_wake_at) / 1s;
 }

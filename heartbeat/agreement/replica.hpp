@@ -56,6 +56,9 @@ struct Replica {
 
     /// Gives Raft the timeouts of the agreed timing, once the state is known to be current.
     void follow_timing();
+    /// The coordinator's duties need a committed log, which a slow disk never reaches beside a
+    /// stream of requests. So requests wait once entries have been in flight for long.
+    void pace_requests();
 
     std::int64_t wall_seconds() const;
     /// An entry that this node proposes without a request.
@@ -77,8 +80,10 @@ struct Replica {
     std::uint64_t last_write_done = 0;
 
     Instant started;
-    Instant now;                ///< of the current step, or else of the last one
-    Instant coordinator_since;  ///< or since when there is none
+    Instant now;                 ///< of the current step, or else of the last one
+    Instant coordinator_since;   ///< or since when there is none
+    Instant all_committed_at{};  ///< the end of the last step without an entry in flight
+    Instant admits_from{};       ///< until then the coordinator appends no request
     Wake last_wake;
     Instant last_wake_at{};
 };

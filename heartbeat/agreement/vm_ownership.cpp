@@ -103,20 +103,26 @@ std::vector<MemberId> steady_voters(const Replica& replica, const placement::Hos
         const bool may_leave =
             member.maintenance == Maintenance::on ||
             (host != hosts.end() && (host->resources.evacuates || host->is_leaving));
-        const bool is_heard = member.id == replica.self() ||
-                              (ledger::contains(replica.reachability.heard, member.id) &&
-                               replica.is_responsive(member.id));
+        const bool is_heard =
+            replica.is_responsive(member.id) &&
+            (replica.coordinates() || ledger::contains(replica.reachability.heard, member.id));
         if (member.votes == Vote::yes && is_heard && !member.condemnation && !may_leave)
             voters.push_back(member.id);
     }
-    return voters;
+    // A voter that a member does not hear counts too, unless that member is another of these.
+    std::vector<MemberId> steady = voters;
+    for (const auto& [from, to] : replica.reachability.cuts) {
+        if (std::ranges::count(voters, from) == 0 || std::ranges::count(voters, to) == 0) continue;
+        for (const MemberId id : {from, to}) {
+            if (!ledger::contains(replica.reachability.heard, id)) std::erase(steady, id);
+        }
+    }
+    return steady;
 }
 
-/// True if no card connects the guest, and another node has its network but cannot take it now.
-bool is_blocked_and_unreachable(const placement::Hosts& hosts, const placement::Trouble& trouble) {
-    using placement::Trouble;
-    if (trouble.kind != Trouble::Kind::network || trouble.outlook != Trouble::Outlook::blocked)
-        return false;
+/// True if no card connects the guest.
+bool is_unreachable(const placement::Hosts& hosts, const placement::Trouble& trouble) {
+    if (trouble.kind != placement::Trouble::Kind::network) return false;
     const auto owner = std::ranges::find(hosts, trouble.owner, &placement::Host::member);
     return std::ranges::any_of(*owner->findings, [&](const placement::Finding& finding) {
         return finding.kind == placement::Finding::Kind::unreachable &&
@@ -158,8 +164,11 @@ void VmOwnership::report_if_due(Step& step, const ProgressReporter& reporter) {
     const bool is_member = replica.state.member(self) != nullptr;
     placement::Findings findings = hypervisor_->findings;
     withhold_confirmations(findings, replica.state, reporter.answered_index(replica));
-    const ResourceReport summary{resources_of(replica.state, self, *hypervisor_),
-                                 digest_of_findings(findings),
+    placement::HostResources resources = resources_of(replica.state, self, *hypervisor_);
+    // A guest that began here would end with what is left of the lease. A sole voter renews its
+    // own.
+    if (!replica.reachability.may_lead && replica.state.votes() > 1) resources.ready = false;
+    const ResourceReport summary{resources, digest_of_findings(findings),
                                  static_cast<std::uint16_t>(findings.size()), has_coordinator};
     for (const placement::Finding& finding : findings) {
         const FindingReport report{summary.findings_digest, finding};
@@ -248,10 +257,16 @@ std::optional<ClusterEntry::Body> VmOwnership::next_recovery(const Replica& repl
     }
     auto plan = placement::plan_recovery(state, all, replica.wall_seconds(), overdue);
     for (const placement::Trouble& trouble : plan.troubles) {
-        const std::pair key{trouble.vm, state.vms.vm(trouble.vm)->epoch};
-        // A target that is unfit for a moment now and then must not put the restart off for ever.
-        const bool goes_on = waits.contains(key) && is_blocked_and_unreachable(all, trouble);
-        if (trouble.outlook != placement::Trouble::Outlook::awaits_restart && !goes_on) continue;
+        using Outlook = placement::Trouble::Outlook;
+        const GuardedVm& vm = *state.vms.vm(trouble.vm);
+        const std::pair key{trouble.vm, vm.epoch};
+        // A target that is unfit for a moment now and then must not put the restart off for ever,
+        // and the time of a move that fails in the end counts too.
+        const bool counts = trouble.outlook == Outlook::moves
+                                ? vm.destination != no_member_id
+                                : trouble.outlook == Outlook::blocked && waits.contains(key);
+        if (trouble.outlook != Outlook::awaits_restart && !(counts && is_unreachable(all, trouble)))
+            continue;
         restart_waits_[key] = waits.try_emplace(key, replica.now).first->second;
     }
     return std::move(plan.next);

@@ -37,6 +37,7 @@ void describe(Fields& field, CondemnedState& condemned) {
     field("wished_by", condemned.wished_by);
     field("switched_by", condemned.switched_by);
     field("is_fencing", condemned.is_fencing);
+    field("stays_off", condemned.stays_off);
 }
 
 void describe(Fields& field, PowerOnState& power) {

@@ -60,6 +60,7 @@ struct CondemnedState {
     std::string wished_by{};
     std::string switched_by{};
     bool is_fencing = false;  ///< some fence device has not had its first try yet
+    std::string stays_off{};  ///< why no power-on follows its power-off
 };
 
 struct PowerOnState {

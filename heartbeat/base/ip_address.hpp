@@ -17,7 +17,7 @@ using IpAddress = boost::asio::ip::address;
 /// Takes "192.0.2.1" or "2001:db8::1". Asio alone would also accept a zone, or stop at a zero byte.
 inline std::optional<IpAddress> parse_ip(std::string_view text) {
     boost::system::error_code error;
-    const IpAddress address = boost::asio::ip::make_address(std::string(text), error);
+    IpAddress address = boost::asio::ip::make_address(std::string(text), error);
     if (error || text.find('%') != text.npos || text.find('\0') != text.npos) return std::nullopt;
     return address;
 }

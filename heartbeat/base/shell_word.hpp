@@ -19,4 +19,13 @@ inline std::string shell_word(std::string_view text) {
     return quoted + "'";
 }
 
+/// A VM's name in a command, with the operands and the options that follow it. A name that would be
+/// read as an option comes after `--`, and so after the options.
+inline std::string shell_name(std::string_view name, const std::string& operands = "",
+                              const std::string& options = "") {
+    const std::string words = shell_word(name) + (operands.empty() ? "" : " " + operands);
+    if (options.empty()) return name.starts_with('-') ? "-- " + words : words;
+    return name.starts_with('-') ? options + " -- " + words : words + " " + options;
+}
+
 }  // namespace inquest

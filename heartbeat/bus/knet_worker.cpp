@@ -45,6 +45,7 @@ void KnetWorker::set_peers(std::span<const Peer> peers) {
 /// The bus knows a key by its place, so the copy needs no true ids.
 void KnetWorker::set_keys(const wire::Keyring& keyring) {
     std::vector<wire::Mac> marks;
+    marks.reserve(keyring.size());
     for (std::size_t place = 0; place < keyring.size(); ++place)
         marks.push_back(mark_of(keyring, place));
     if (std::exchange(ordered_marks_, marks) == marks) return;

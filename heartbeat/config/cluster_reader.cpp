@@ -10,6 +10,7 @@
 #include "heartbeat/config/suggestion.hpp"
 #include "heartbeat/core/cluster/host_memory.hpp"
 #include "heartbeat/core/settings/false_offs.hpp"
+#include "heartbeat/core/settings/patience.hpp"
 
 #include <algorithm>
 #include <cstddef>
@@ -44,6 +45,9 @@ void raise_boot_grace(const Section& section, Timing& timing) {
         wanted + " is below condemn_after, so " + duration_text(timing.boot_grace) + " is used",
         "to use " + wanted + ", set condemn_after to " + wanted + " or less");
 }
+
+static_assert(Timing::founding().watchdog ==
+              default_watchdog({.condemn_after = Timing::founding().condemn_after}));
 
 class ClusterReader {
  public:
@@ -106,7 +110,7 @@ class ClusterReader {
         timing.boot_grace = section.duration("boot_grace").value_or(timing.boot_grace);
         timing.lease = section.duration("lease").value_or(timing.lease);
         timing.restart_grace = section.duration("restart_grace").value_or(timing.restart_grace);
-        timing.watchdog = section.duration("watchdog").value_or(timing.watchdog);
+        timing.watchdog = section.duration("watchdog").value_or(default_watchdog(timing));
         timing.margin = section.duration("margin").value_or(timing.margin);
         timing.pulse_limit = section.duration("pulse_limit").value_or(timing.pulse_limit);
         raise_boot_grace(section, timing);

@@ -56,7 +56,8 @@ std::vector<KnownKey> known_in_timing() {
          "below `lease`."},
         {"watchdog", by_profile(&Timing::watchdog),
          "The longest time from the end of a lease to the watchdog reset; 5s to 1h. The device's "
-         "timeout, a little under half of it, must exceed `restart_grace`."},
+         "timeout, a little under half of it, must exceed `restart_grace`. Without this key it "
+         "grows with `condemn_after`, up to 23s, unless `lease` is below 30s."},
         {"margin", by_profile(&Timing::margin),
          "Extra wait before a node counts as self-fenced; 1ms to 1h."},
         {"pulse_limit", by_profile(&Timing::pulse_limit),
@@ -86,7 +87,7 @@ std::vector<KnownKey> known_in_recovery() {
          "`migrate` moves a VM live when its bridge has no uplink; `recover` also restarts it "
          "elsewhere if it must."},
         {"probe_vlans", "false", "The nodes send test frames on the guests' VLANs."},
-        {"power_on", "false", "A host that was fenced for silence is powered on again."},
+        {"power_on", "false", "A host that was fenced is powered on again."},
         {"mend_bonds", "false",
          "A node changes the active leg of a bond when that leg drops frames."},
         {"migration_path", "", "The path that live migrations take while it works."},

@@ -94,7 +94,7 @@ RecoveryPolicy read_recovery(const Section& table, const std::vector<PathConfig>
         table.complain(*table.value().find("storage_timeout"), "storage_timeout",
                        fmt::format("is not between {} and {}", text(storage_timeout_min),
                                    text(storage_timeout_max)),
-                       "choose a time in that range, such as \"20s\"");
+                       "choose a time in that range, such as \"60s\"");
     return policy;
 }
 
@@ -138,7 +138,7 @@ std::vector<std::string> recovery_effects(const RecoveryPolicy& before, const Re
     add(before.probe_vlans, now.probe_vlans, "the nodes send test frames on the guests' VLANs",
         "the nodes send no test frames on the guests' VLANs");
     add(before.power_on, now.power_on,
-        "a host that was fenced for silence is powered on again, once a day at most",
+        "a host that was fenced is powered on again, after one failure a day",
         "a fenced host stays off");
     if (before.detour_over != now.detour_over)
         all.push_back(now.detour_over.empty()

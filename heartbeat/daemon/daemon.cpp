@@ -39,7 +39,9 @@ Daemon::Daemon(Parts parts)
     signals_.add(SIGHUP);
     // The daemon must survive a log reader that exits.
     ::signal(SIGPIPE, SIG_IGN);
-    core_.step(read_clocks().now, LeaseInherited{watchdog_.lease_file().inherited()});
+    const LeaseFile& previous = watchdog_.lease_file();
+    core_.step(read_clocks().now,
+               LeaseInherited{previous.inherited(), previous.inherited_stopwatches()});
     open_network();
     open_control(parts.run);
     open_membership(parts);

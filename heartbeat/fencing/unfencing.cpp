@@ -56,6 +56,13 @@ bool is_awaited_by_a_vm(const ClusterState& state, const FenceDevice& device) {
     });
 }
 
+/// The first `on` of such a device locks out every node that has not run it yet.
+bool makes_reservations(const FenceDevice& device) {
+    return device.agent.find("scsi") != std::string::npos ||
+           device.agent.find("mpath") != std::string::npos ||
+           std::ranges::count(device.options, "devices", &FenceOption::name) > 0;
+}
+
 }  // namespace
 
 // ---- What is known ------------------------------------------------------------------------------
@@ -206,8 +213,8 @@ void Unfencing::check(Device& device, const Context& context, StepWriter& out) {
             out.run(DeviceCommand::Action::status, device.settings, *context.state.member(self_));
 }
 
-/// A device that was added while VMs run gets no `on` command: the first SCSI reservation would
-/// lock out the VMs of the other nodes.
+/// A device that was added while VMs run gets no `on` command before its status has shown a cut.
+/// SCSI reservations get none at all: the first would lock out the VMs of the other nodes.
 void Unfencing::lift(Device& device, const Context& context, StepWriter& out) {
     const ClusterState& state = context.state;
     const AgreedMember& self = *state.member(self_);
@@ -240,7 +247,8 @@ void Unfencing::take(const CommandResult& result, Instant now, StepWriter& out) 
 void Unfencing::take_status(Device& device, const CommandResult& result, Instant now) {
     using Outcome = CommandResult::Outcome;
     device.query.reset();
-    if (access(device) == Access::unknown) {
+    const bool is_cut = result.outcome == Outcome::is_off && !makes_reservations(device.settings);
+    if (access(device) == Access::unknown && !is_cut) {
         if (result.outcome == Outcome::is_on) access_[device.key] = Access::restored;
         device.due = now + (result.outcome == Outcome::is_on ? check_interval : retry_pause);
         return;

@@ -187,7 +187,7 @@ bool trust_watchdog(NodeModel& model) {
 /// The driver is unknown here, and the timeout of most counts twice.
 bool use_board_watchdog(NodeModel& model) {
     const std::optional<SelfFencing>& terms = model.node().self_fencing;
-    const Duration timeout = device_timeout(Timing{}.watchdog, reset_time_default);
+    const Duration timeout = device_timeout(model.state.timing.watchdog, reset_time_default);
     return (!terms || terms->watchdog.kind != WatchdogKind::hardware) &&
            rely_on(model, {WatchdogKind::hardware, Trusted::yes,
                            reset_within(2 * timeout, reset_time_default)});

@@ -7,6 +7,7 @@
 #include "heartbeat/base/words.hpp"
 #include "heartbeat/core/cluster/cluster_state.hpp"
 #include "heartbeat/core/settings/corosync_wait.hpp"
+#include "heartbeat/core/settings/parallel_starts.hpp"
 
 #include <array>
 #include <cstddef>
@@ -98,6 +99,7 @@ struct Inputs {
     std::vector<ProbeInput> probes{};
     std::vector<VmInput> vms{};
     CorosyncWait corosync_wait{};
+    std::size_t starts_at_once = default_starts_at_once;  ///< on each node
 };
 
 struct Outage {

@@ -8,7 +8,6 @@
 #include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/core/settings/digest.hpp"
 #include "heartbeat/core/settings/fence_agents.hpp"
-#include "heartbeat/core/settings/parallel_starts.hpp"
 #include "heartbeat/core/settings/quorum.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
 
@@ -159,17 +158,17 @@ bool share_rdma_path(const ClusterState& state, const AgreedMember& one,
     });
 }
 
-std::size_t starts_at_once(const Survivors& survivors) {
+std::size_t starting_hosts(const Survivors& survivors) {
     const auto hosts = std::ranges::count_if(survivors, [](const AgreedMember* other) {
         return other->role != Role::witness && other->maintenance == Maintenance::off;
     });
-    return default_starts_at_once * std::max<std::size_t>(static_cast<std::size_t>(hosts), 1);
+    return std::max<std::size_t>(static_cast<std::size_t>(hosts), 1);
 }
 
 NodeModel model_of(const ClusterState& state, const AgreedMember& member, const Index& index,
-                   const CorosyncWait& corosync_wait) {
+                   const Inputs& inputs) {
     NodeModel model;
-    model.corosync_wait = corosync_wait;
+    model.corosync_wait = inputs.corosync_wait;
     model.state.level = std::max(state.level, oldest_running_level);
     model.state.armed = state.armed;
     model.state.timing = state.timing;
@@ -200,7 +199,7 @@ NodeModel model_of(const ClusterState& state, const AgreedMember& member, const 
     });
     add_devices(state, index, survivors, model);
     add_vms(state, index, model);
-    model.order = order_wait(state, member.id, starts_at_once(survivors));
+    model.order = order_wait(state, member.id, inputs.starts_at_once * starting_hosts(survivors));
     return model;
 }
 
@@ -211,7 +210,7 @@ std::vector<NodeModel> node_models(const ClusterState& state, const Inputs& inpu
     std::vector<NodeModel> all;
     for (const AgreedMember& member : state.members) {
         if (member.role == Role::witness || !has_joined(member)) continue;
-        all.push_back(model_of(state, member, index, inputs.corosync_wait));
+        all.push_back(model_of(state, member, index, inputs));
     }
     return all;
 }

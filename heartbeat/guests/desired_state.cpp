@@ -9,6 +9,7 @@
 #include "heartbeat/core/cluster/service_options.hpp"
 #include "heartbeat/core/cluster/unguard_rules.hpp"
 #include "heartbeat/core/cluster/vm_options.hpp"
+#include "heartbeat/core/settings/patience.hpp"
 #include "heartbeat/guests/host_findings.hpp"
 #include "heartbeat/guests/service_report.hpp"
 #include "heartbeat/guests/shutdown_report.hpp"
@@ -110,7 +111,7 @@ wire::MoveParameters move_parameters(const ClusterState& state, const GuardedVm&
     // The order may be old, as after a wait for a backup.
     if (vm.move.cause == MoveCause::network &&
         (state.armed == Armed::no || on_network_loss(state, vm) != OnNetworkLoss::recover ||
-         !scheduler.is_sound_for(vm, vm.destination) ||
+         !placement::is_refuge(state, scheduler, vm, vm.destination) ||
          scheduler.finding(vm.destination, vm, placement::Finding::Kind::has_uplink) == nullptr))
         parameters.request.is_live_only = true;
     const auto host = std::ranges::find(hosts, vm.destination, &placement::Host::member);
@@ -229,13 +230,20 @@ bool is_heir_out_of_order(const ClusterState& state, const GuardedVm& vm,
            !placement::awaited_dependencies(state, placement::Scheduler(state, hosts), vm).empty();
 }
 
+/// A host that shuts down stops its guests when no peer is left, so it waits for a silent one.
 std::vector<wire::MigrationPeer> migration_peers(const ClusterState& state, MemberId self,
                                                  const placement::Hosts& hosts) {
+    const auto own = std::ranges::find(hosts, self, &placement::Host::member);
+    const bool evacuates = own != hosts.end() && own->resources.evacuates;
+    const Duration patience = move_patience(state.timing.condemn_after);
     std::vector<wire::MigrationPeer> peers;
     for (const placement::Host& host : hosts) {
         const AgreedMember* member = state.member(host.member);
-        if (member != nullptr && member->id != self && host.resources.ready &&
-            host.age <= placement::report_age_max)
+        if (member == nullptr || member->id == self) continue;
+        const bool is_awaited = evacuates && !member->condemnation;
+        // A peer that has been cut off says for a moment that it is not ready.
+        if (host.resources.ready ? host.age <= (is_awaited ? patience : placement::report_age_max)
+                                 : is_awaited && !host.is_leaving && host.since_ready <= patience)
             peers.push_back({member->name, ""});
     }
     return peers;
@@ -334,12 +342,14 @@ wire::DesiredState desired_state_of(const ClusterState& state, const ThisBoot& h
     if (const AgreedMember* node = state.member(here.self))
         desired.is_in_maintenance = node->maintenance == Maintenance::on;
     const std::set<VmUuid> doubted = doubted_vms(state, here.self, hosts);
+    const bool stops_cluster = std::ranges::any_of(state.vms.list, &GuardedVm::stops_with_cluster);
     std::optional<placement::Scheduler> scheduler;  // only a start or a move needs it
     for (const GuardedVm& vm : state.vms.list) {
         wire::DesiredVm& one = desired.vms.emplace_back(desired_vm_of(state, vm, here));
         one.digest = digests.of(vm);
         one.is_disk_doubted = doubted.contains(vm.uuid);
         one.fenced_nodes = fenced_nodes(state, vm);
+        one.may_finish_backup = one.is_stopped && !stops_cluster;
         if (is_heir_out_of_order(state, vm, hosts)) one.is_allowed = false;
         const bool starts = one.goal == wire::VmGoal::run && may_await_start(vm, hosts);
         if (one.goal != wire::VmGoal::leave && !starts) continue;

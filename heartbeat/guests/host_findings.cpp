@@ -215,7 +215,7 @@ api::Checks host_findings(const wire::Preflight& preflight, const ClusterState& 
             findings.push_back(host_warning(
                 fmt::format("{} did not start here: {}", vm.name, failed->why),
                 failed->uses_restart
-                    ? fmt::format("fix that, then run `inquest vm start {}`", shell_word(vm.name))
+                    ? fmt::format("fix that, then run `inquest vm start {}`", shell_name(vm.name))
                     : "fix that; the cluster tries again by itself"));
     }
     return findings;

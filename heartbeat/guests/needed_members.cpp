@@ -63,12 +63,18 @@ bool is_missed_soon(const ClusterState& state, const placement::Host& host) {
 std::vector<MemberId> needed_by(const ClusterState& state, const placement::Hosts& hosts,
                                 const wire::Quorum& quorum) {
     std::map<MemberId, int> staying;
+    int present = 0;
     int total = 0;
     for (const wire::Quorum::Voter& voter : quorum.voters) {
         const MemberId id = member_of_voter(state, voter);
         const int votes = counts_as_gone(state, hosts, id) ? 0 : voter.votes;
         staying[id] += votes;
+        present += voter.votes;
         total += votes;
+    }
+    // A quorum that is lost already spares no host, even one that runs no part of it.
+    if (present < quorum.needed) {
+        for (const AgreedMember& member : state.members) staying.try_emplace(member.id, 0);
     }
     std::vector<MemberId> needed;
     for (const auto& [id, votes] : staying) {

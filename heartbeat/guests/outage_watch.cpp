@@ -56,7 +56,7 @@ std::string outage_text(const VmOverview& overview, const GuardedVm& vm, Duratio
                                  : fmt::format("{} has been down for {} ({})", vm.name,
                                                format_duration(length), standing.state);
     if (standing.why.empty())
-        return fmt::format("{}: see `inquest explain {}`", fact, shell_word(vm.name));
+        return fmt::format("{}: see `inquest explain {}`", fact, shell_name(vm.name));
     return fmt::format("{}: {}", fact, standing.why);
 }
 

@@ -1,8 +1,11 @@
 #include "heartbeat/guests/port_evidence.hpp"
 
-#include "heartbeat/core/detector/fault_side.hpp"
+#include "heartbeat/core/detector/bond_reading.hpp"
 
 #include <fmt/format.h>
+
+#include <algorithm>
+#include <vector>
 
 namespace inquest::guests {
 namespace {
@@ -11,15 +14,55 @@ namespace {
 constexpr Duration arp_counts_for = std::chrono::seconds(4);
 static_assert(arp_counts_for < uplink_settle_time, "a peer's last frame must not prove a loss");
 
+/// The heartbeats that pass on one path, among the nodes whose views are current.
+struct Hearing {
+    std::size_t path;
+    const Matrix& matrix;
+    std::vector<std::size_t> living{};
+
+    PathStatus status(std::size_t from, std::size_t to) const {
+        const auto& cells = matrix.view(to).of[from].cells;
+        return from != to && path < cells.size() ? cells[path] : off_status;
+    }
+    bool is_heard(std::size_t from) const {
+        return std::ranges::any_of(living, [&](std::size_t to) { return passes(from, to); });
+    }
+    bool hears(std::size_t to) const {
+        return std::ranges::any_of(living, [&](std::size_t from) { return passes(from, to); });
+    }
+    bool has_partner(std::size_t node) const {
+        return std::ranges::any_of(
+            living, [&](std::size_t other) { return passes(node, other) && passes(other, node); });
+    }
+    bool passes(std::size_t from, std::size_t to) const {
+        return one_way_passage(status(from, to)) == Passage::works;
+    }
+    bool fails(std::size_t from, std::size_t to) const {
+        const PathStatus cell = status(from, to);
+        return cell != off_status && one_way_passage(cell) == Passage::fails;
+    }
+};
+
 }  // namespace
 
 OwnSilence own_silence(std::size_t path, const Matrix& matrix, const Roster& roster, Instant now) {
-    const FaultSide side = fault_side(path, matrix, roster, now);
-    if (side.node != roster.self()) return OwnSilence::none;
-    if (side.kind == FaultSide::Kind::heard_by_nobody) return OwnSilence::mute;
-    return side.kind == FaultSide::Kind::one_node || side.kind == FaultSide::Kind::hears_nobody
-               ? OwnSilence::deaf
-               : OwnSilence::none;
+    Hearing on{path, matrix};
+    for (std::size_t node = 0; node < roster.size(); ++node) {
+        if (matrix.current(node, now)) on.living.push_back(node);
+    }
+    // A third node must show that the fault is not the peer's.
+    const std::size_t self = roster.self();
+    for (const std::size_t peer : on.living) {
+        if (on.fails(peer, self) && on.has_partner(peer) && !on.hears(self))
+            return OwnSilence::deaf;
+    }
+    for (const std::size_t peer : on.living) {
+        if (on.fails(self, peer) && on.has_partner(peer) && !on.is_heard(self))
+            return OwnSilence::mute;
+    }
+    const bool fails = std::ranges::any_of(
+        on.living, [&](std::size_t peer) { return on.fails(peer, self) || on.fails(self, peer); });
+    return fails && !on.has_partner(self) ? OwnSilence::unclear : OwnSilence::none;
 }
 
 Uplink PortEvidence::judge(const Suspect& suspect, const PortTraffic& traffic, Instant now) {

@@ -22,11 +22,12 @@ inline constexpr Duration bond_mending_time = std::chrono::seconds(15);
 /// One frame shows for this long that a port is open.
 inline constexpr Duration frame_counts_for = std::chrono::seconds(30);
 
-/// How a path fails for this node alone.
+/// How a path fails for this node.
 enum class OwnSilence : std::uint8_t {
     none,
-    deaf,  ///< it hears nobody
-    mute,  ///< it hears the others, and nobody hears it
+    deaf,     ///< it hears no peer, while the path works between two others
+    mute,     ///< no peer hears it, while the path works between two others
+    unclear,  ///< the path works with no peer, and no third node shows at which end it fails
 };
 
 OwnSilence own_silence(std::size_t path, const Matrix& matrix, const Roster& roster, Instant now);

@@ -69,15 +69,34 @@ std::set<VmUuid> reported_by_owners(const ClusterState& state, MemberId self,
     return all;
 }
 
+/// A storage that holds the writes of all nodes is no fault of this one.
+bool do_others_write(const wire::DiskFault& fault, const placement::Hosts& hosts) {
+    std::set<std::string> unproven(fault.unwritten.begin(), fault.unwritten.end());
+    for (const placement::Host& host : hosts) {
+        if (!host.is_heard() || !host.findings) continue;
+        for (const placement::Finding& finding : *host.findings) {
+            if (finding.kind == Fact::storage_readable &&
+                std::ranges::count(finding.vms, fault.vm) > 0)
+                unproven.erase(finding.text);
+        }
+    }
+    return unproven.empty();
+}
+
 void add_storage_facts(const ServiceFacts& facts, FactList& list) {
     using State = wire::DiskFault::State;
     for (const wire::DiskFault& fault : facts.status.disk_faults) {
-        list.add_fault(fault.state == State::doubtful ? Fact::storage_doubtful
-                       : fault.state == State::failed ? Fact::storage_failed
-                                                      : Fact::storage_hung,
+        const State state = do_others_write(fault, facts.hosts) ? fault.state : State::doubtful;
+        list.add_fault(state == State::doubtful ? Fact::storage_doubtful
+                       : state == State::failed ? Fact::storage_failed
+                                                : Fact::storage_hung,
                        fault.vm, fault.storage, fault.why);
     }
-    for (const VmUuid& vm : facts.status.readable) list.add(Fact::storage_readable, vm);
+    for (const VmUuid& vm : facts.status.readable) {
+        list.add(Fact::storage_readable, vm);
+        for (const std::string& name : facts.status.written)
+            list.add(Fact::storage_readable, vm, name);
+    }
 }
 
 void add_unreadable_disks(const ServiceFacts& facts, FactList& list) {
@@ -105,6 +124,10 @@ void add_uplink_facts(const ClusterState& state, MemberId self, const ServiceFac
         const Uplink uplink = facts.uplinks.of(link);
         if (uplink.state == Uplink::State::lost)
             list.add_fault(Fact::no_uplink, link.vm, link_label(link), uplink.why);
+        else if (state.level >= 5 && facts.uplinks.is_failing(link))
+            list.add(Fact::uplink_doubtful, link.vm);
+        else if (state.level >= 5 && facts.uplinks.is_unproven(link))
+            list.add(Fact::uplink_unproven, link.vm);
         if (uplink.state == Uplink::State::good && asked.contains(link.vm))
             list.add(Fact::has_uplink, link.vm, link_label(link));
     }
@@ -146,6 +169,13 @@ void add_order_facts(const ClusterState& state, const ServiceFacts& facts, FactL
     }
 }
 
+void add_guest_facts(const ServiceFacts& facts, FactList& list) {
+    for (const wire::VmService& vm : facts.status.services) {
+        if (vm.awaits_start_turn) list.add(Fact::awaits_start_turn, vm.uuid);
+        if (vm.has_job) list.add(Fact::has_job, vm.uuid);
+    }
+}
+
 void add_starts(const ServiceFacts& facts, placement::HypervisorStatus& report) {
     using State = wire::VmState;
     const std::vector<wire::VmService>& services = facts.status.services;
@@ -172,6 +202,7 @@ void add_service_report(const ClusterState& state, MemberId self, const ServiceF
     add_unreadable_disks(facts, list);
     add_uplink_facts(state, self, facts, list);
     add_order_facts(state, facts, list);
+    if (state.level >= 5) add_guest_facts(facts, list);
     // A report that is cut short must lose the evidence for a fence before the objections to it.
     placement::Findings findings = needed_members(state, facts.hosts, facts.status.quorums);
     std::ranges::move(list.findings(), std::back_inserter(findings));

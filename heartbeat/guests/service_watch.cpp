@@ -81,7 +81,7 @@ std::optional<VmFinding> of_early_start(const ClusterState& state,
     return VmFinding{
         "started-early", name_of(state, vm.owner->member),
         fmt::format("it has started without {}, which is not up", missing.front()->name),
-        "see `inquest explain " + shell_word(missing.front()->name) + "`"};
+        "see `inquest explain " + shell_name(missing.front()->name) + "`"};
 }
 
 constexpr const char* going_down_remedy = "it starts again by itself once enough nodes are back";
@@ -96,6 +96,13 @@ std::string shutdown_event_text(const ClusterState& state, const placement::Host
             "the reboot of {} would end the guests' leases; it waits for their storage, "
             "which may return with another node",
             name_of(state, host.member));
+    const auto other = std::ranges::find_if(
+        hosts, [&](const placement::Host& one) { return &one != &host && is_rebooting(one); });
+    if (says_of_shutdown(host, placement::shutdown_is_postponed) && host.is_heard())
+        return other == hosts.end()
+                   ? ""
+                   : fmt::format("the reboot of {} waits until {} is back",
+                                 name_of(state, host.member), name_of(state, other->member));
     if (!placement::leaves_half(state, hosts, host)) return "";
     return fmt::format(
         "the shutdown of {} ends the cluster's quorum; the guests keep their leases, "

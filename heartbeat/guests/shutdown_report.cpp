@@ -17,6 +17,8 @@ namespace {
 
 /// systemd forces a shutdown after 30 minutes.
 constexpr Duration witness_stay_max = std::chrono::minutes(25);
+/// A witness that reboots waits this long for other hosts. Their guests need the rest of its stay.
+constexpr Duration witness_wait_max = std::chrono::minutes(15);
 
 /// The ledger has only the digest of a disk's storage. The count names the usual file systems,
 /// and a fence device may name more.
@@ -83,7 +85,7 @@ const placement::Host* host_of_guest(const ClusterState& state, const placement:
 
 /// True while the host may be booting, or starting its part of a storage.
 bool may_bring_storage(const placement::Host& host) {
-    constexpr Duration boot_time_max = std::chrono::minutes(10);
+    using placement::boot_time_max;
     constexpr Duration storage_start_max = std::chrono::minutes(2);
     if (!host.is_heard()) return host.age < boot_time_max;
     if (host.is_leaving) return false;
@@ -105,12 +107,15 @@ bool awaits_disks(const ClusterState& state, const placement::Hosts& hosts,
             std::ranges::any_of(status.unreadable, has_guest));
 }
 
-placement::Finding stops_unguarded() {
-    return {placement::Finding::Kind::shuts_down, "", placement::shutdown_stops_unguarded};
+placement::Finding shuts_down(unsigned number) {
+    return {placement::Finding::Kind::shuts_down, "", number};
 }
 
-placement::Finding keeps_leases() {
-    return {placement::Finding::Kind::shuts_down, "", placement::shutdown_keeps_leases};
+/// True until a host that shuts down knows that the leases outlast it, or has announced their end.
+bool may_end_leases(const ClusterState& state, const placement::Host& host) {
+    return state.armed == Armed::yes && !state.vms.list.empty() && host.is_leaving &&
+           host.quorum != placement::QuorumOutlook::kept &&
+           finding_of(host, placement::Finding::Kind::ends_quorum) == nullptr;
 }
 
 /// Half of the votes keep the leases, but neither Ceph nor the turns of `inquest cluster stop`. So
@@ -136,12 +141,22 @@ placement::Findings shutdown_findings(const ClusterState& state, MemberId self,
     placement::Findings findings{
         {placement::Finding::Kind::shuts_down, "",
          status.powers_off && awaits_count(status) ? placement::shutdown_awaits_count : 0U}};
-    if (status.owes_unguarded_stops) findings.push_back(stops_unguarded());
+    if (status.owes_unguarded_stops)
+        findings.push_back(shuts_down(placement::shutdown_stops_unguarded));
+    if (status.powers_off) findings.push_back(shuts_down(placement::shutdown_powers_off));
+    if (status.is_hurried) findings.push_back(shuts_down(placement::shutdown_is_hurried));
     const auto own = std::ranges::find(hosts, self, &placement::Host::member);
     if (own == hosts.end()) return findings;
-    if (own->quorum == placement::QuorumOutlook::ends && state.member(self)->votes == Vote::yes) {
-        const bool waits = awaits_disks(state, hosts, status);
-        if (waits && status.powers_off) findings.push_back(keeps_leases());
+    const bool is_in_doubt =
+        state.armed == Armed::yes && own->quorum == placement::QuorumOutlook::doubtful;
+    // A reboot that has just begun has no outlook yet.
+    if (!status.powers_off && (!own->is_leaving || is_in_doubt))
+        findings.push_back(shuts_down(placement::shutdown_is_postponed));
+    if (own->is_leaving && own->quorum == placement::QuorumOutlook::ends) {
+        const bool has_time = status.powers_off || !status.is_hurried;
+        const bool waits = has_time && awaits_disks(state, hosts, status);
+        if (waits && status.powers_off)
+            findings.push_back(shuts_down(placement::shutdown_keeps_leases));
         if (waits && !status.powers_off)
             findings.front().number = placement::shutdown_awaits_disks;
         else
@@ -161,7 +176,10 @@ void add_shutdowns(const ClusterState& state, const placement::Hosts& hosts,
         one.start_order = platform_order(vm);
         one.starts_after = service_options(vm.settings).after;
         one.goes_down = going_down.contains(vm.uuid);
-        one.is_departing = host != nullptr && (one.goes_down || host->resources.evacuates);
+        one.is_departing =
+            host != nullptr &&
+            (one.goes_down || (host->resources.evacuates &&
+                               !says_of_shutdown(*host, placement::shutdown_is_postponed)));
         if (one.goes_down && host != nullptr && desired.announcement.empty())
             desired.announcement = placement::announcement_of(
                 state, *std::ranges::find(hosts, going_down.at(vm.uuid), &placement::Host::member));
@@ -169,12 +187,14 @@ void add_shutdowns(const ClusterState& state, const placement::Hosts& hosts,
     add_requested_stops(state, hosts, desired);
     desired.is_undecided = placement::is_undecided(state, hosts, desired.member);
     desired.awaits_disks = std::ranges::any_of(hosts, [&](const placement::Host& host) {
-        return host.member == desired.member && host.findings &&
-               std::ranges::count(*host.findings, keeps_leases()) > 0;
+        return host.member == desired.member &&
+               says_of_shutdown(host, placement::shutdown_keeps_leases);
     });
     desired.vote_needed = std::ranges::any_of(hosts, [&](const placement::Host& host) {
-        return host.member != desired.member && host.age <= placement::report_age_max &&
-               host.findings && std::ranges::count(*host.findings, stops_unguarded()) > 0;
+        if (host.member == desired.member) return may_end_leases(state, host);
+        return host.age <= placement::report_age_max &&
+               says_of_shutdown(host, placement::shutdown_stops_unguarded) &&
+               !says_of_shutdown(host, placement::shutdown_is_postponed);
     });
 }
 
@@ -192,12 +212,12 @@ void mark_ended_guests(const ClusterState& state, const VmView& view, Instant no
 
 std::optional<placement::HypervisorStatus> witness_report(const ClusterState& state, MemberId self,
                                                           const placement::Hosts& hosts,
-                                                          Duration elapsed) {
+                                                          const WitnessShutdown& shutdown) {
     if (state.armed == Armed::no || state.vms.list.empty()) return std::nullopt;
     // Within that second it learns of a host that shuts down at the same moment.
-    Duration stay = placement::is_undecided(state, hosts, self) ? wire::undecided_time_max
-                                                                : std::chrono::seconds(1);
-    Duration all_times = wire::undecided_time_max;
+    Duration stay =
+        placement::is_undecided(state, hosts, self) ? witness_stay_max : std::chrono::seconds(1);
+    Duration all_times = shutdown.is_reboot ? witness_wait_max : wire::undecided_time_max;
     bool has_guest = false;
     std::map<MemberId, int> unreleased;
     for (const auto& [uuid, announcer] : placement::vms_going_down(state, hosts)) {
@@ -209,9 +229,11 @@ std::optional<placement::HypervisorStatus> witness_report(const ClusterState& st
             has_guest = true;
     }
     if (has_guest) stay = std::min(all_times, witness_stay_max);
-    if (elapsed >= stay) return std::nullopt;
-    return placement::HypervisorStatus{
-        .findings = shutdown_findings(state, self, hosts, {.shuts_down = true})};
+    if (shutdown.elapsed >= stay) return std::nullopt;
+    const wire::GuardStatus status{.shuts_down = true,
+                                   .powers_off = !shutdown.is_reboot,
+                                   .is_hurried = shutdown.elapsed >= witness_wait_max};
+    return placement::HypervisorStatus{.findings = shutdown_findings(state, self, hosts, status)};
 }
 
 }  // namespace inquest::guests

@@ -25,10 +25,15 @@ void add_shutdowns(const ClusterState& state, const placement::Hosts& hosts,
 void mark_ended_guests(const ClusterState& state, const VmView& view, Instant now,
                        wire::DesiredState& desired);
 
-/// A witness has no guard, so its inquestd announces the shutdown and stays. Returns its report
-/// after it has stayed for `elapsed`, or nothing once it may leave.
+struct WitnessShutdown {
+    Duration elapsed{};
+    bool is_reboot = false;
+};
+
+/// A witness has no guard, so its inquestd announces the shutdown and stays. Returns its report, or
+/// nothing once it may leave.
 std::optional<placement::HypervisorStatus> witness_report(const ClusterState& state, MemberId self,
                                                           const placement::Hosts& hosts,
-                                                          Duration elapsed);
+                                                          const WitnessShutdown& shutdown);
 
 }  // namespace inquest::guests

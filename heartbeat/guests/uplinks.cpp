@@ -23,6 +23,17 @@ Uplink Uplinks::of(const wire::GuestLink& link) const {
     return known != links_.end() && known->second.is_settled ? known->second.uplink : Uplink{};
 }
 
+bool Uplinks::is_failing(const wire::GuestLink& link) const {
+    const auto known = links_.find(link_label(link));
+    if (known == links_.end()) return false;
+    return known->second.uplink.state == Uplink::State::lost || known->second.uplink.is_mending;
+}
+
+bool Uplinks::is_unproven(const wire::GuestLink& link) const {
+    const auto known = links_.find(link_label(link));
+    return known != links_.end() && known->second.uplink.is_unproven;
+}
+
 std::map<std::string, std::vector<std::string>> Uplinks::dead_ports() const {
     std::map<std::string, std::vector<std::string>> all;
     for (const auto& [label, known] : links_) {

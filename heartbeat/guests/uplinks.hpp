@@ -30,6 +30,7 @@ struct Uplink {
     bool hears_probes = false;  ///< of another node; see vlan_evidence.hpp
     bool is_closed = false;     ///< it is lost, and no guest can be reached through it
     bool is_mending = false;    ///< it is unknown, because its bond may still change legs
+    bool is_unproven = false;   ///< it counts as good, though a path on its port fails
     std::vector<std::string> dead_ports{};  ///< of a loss, if it lies in ports of this host
 
     friend bool operator==(const Uplink&, const Uplink&) = default;
@@ -41,6 +42,10 @@ class Uplinks {
     void update(const std::map<std::string, Uplink>& observed, Instant now);
     /// `unknown` unless its last observations have agreed for uplink_settle_time.
     Uplink of(const wire::GuestLink& link) const;
+    /// True if the last observation showed a fault, settled or not.
+    bool is_failing(const wire::GuestLink& link) const;
+    /// As the last observation says.
+    bool is_unproven(const wire::GuestLink& link) const;
     /// Returns the dead ports by link_label(), also of a loss that has not settled yet.
     std::map<std::string, std::vector<std::string>> dead_ports() const;
 

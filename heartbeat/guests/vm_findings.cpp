@@ -52,7 +52,7 @@ VmFinding of_remark(const GuardedVm& vm, const std::string& node, const wire::Vm
         case Remark::edited:
             return {"edited", node, fmt::format("it was edited on {}, and starts there next", node),
                     fmt::format("`inquest vm guard {}` there commits the edit now",
-                                shell_word(vm.name)),
+                                shell_name(vm.name)),
                     false};
         case Remark::stray_edit:
             return {"stray-edit", node,
@@ -67,7 +67,7 @@ VmFinding of_remark(const GuardedVm& vm, const std::string& node, const wire::Vm
             return {"not-agreed", node,
                     fmt::format("it has changed on {}{}, and the cluster has not agreed on that",
                                 node, about.empty() ? "" : " (" + about + ")"),
-                    fmt::format("run `inquest vm guard {}` on {}", shell_word(vm.name), node)};
+                    fmt::format("run `inquest vm guard {}` on {}", shell_name(vm.name), node)};
         case Remark::live_only:
             return {"live-only", node,
                     fmt::format("it runs with {}, which its next start lacks", about),
@@ -147,7 +147,7 @@ std::optional<VmFinding> of_unknown_disks(const ClusterState& state, const Guard
         "disks-unknown", vm.owner ? name_of(state, vm.owner->member) : "",
         "its disks are not identified, so a node could start it from other files of the same names",
         fmt::format("run `inquest vm guard {}` on a node that reaches all of them",
-                    shell_word(vm.name)),
+                    shell_name(vm.name)),
         false};
 }
 

@@ -172,7 +172,7 @@ tl::expected<MemberId, wire::ErrorMessage> keep_node_of(const wire::VmUnguardCha
                        "name another node, or wait until that one is back");
     if (named && is_owned(state, vm) && vm.owner->member != *named)
         return refused(fmt::format("{} runs on {}", vm.name, other_node(state, vm.owner->member)),
-                       fmt::format("move it first: `inquest vm move {} {}`", shell_word(vm.name),
+                       fmt::format("move it first: `inquest vm move {} {}`", shell_name(vm.name),
                                    change.keep_node));
     return named;
 }
@@ -253,7 +253,7 @@ VmAnswer entry_for(const wire::VmUnguardChange& change, const ClusterState& stat
     return refused(fmt::format("{} belongs to {} now", change.vm, owner),
                    fmt::format("give the command on {0}, where it then runs on; or stop it first: "
                                "`inquest vm stop {1}`",
-                               owner, change.vm));
+                               owner, shell_name(change.vm)));
 }
 
 VmAnswer entry_for(const wire::VmTargetChange& change, const ClusterState& state) {

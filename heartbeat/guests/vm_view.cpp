@@ -1,5 +1,7 @@
 #include "heartbeat/guests/vm_view.hpp"
 
+#include "heartbeat/placement/going_down.hpp"
+
 #include <algorithm>
 #include <utility>
 
@@ -130,9 +132,12 @@ MemberId VmView::unowned_runner(const VmUuid& uuid, Instant now) const {
     return no_member_id;
 }
 
-bool VmView::is_another_stopping(MemberId self, Instant now) const {
+bool VmView::is_another_stopping(MemberId self, const placement::Hosts& hosts, Instant now) const {
     for (const auto& [member, report] : reports_) {
         if (member == self || report.room.error_kind != wire::HostError::shutdown) continue;
+        const auto host = std::ranges::find(hosts, member, &placement::Host::member);
+        if (host != hosts.end() && says_of_shutdown(*host, placement::shutdown_is_postponed))
+            continue;
         for (const auto& [uuid, timed] : report.vms) {
             if (vm(member, uuid, now) != nullptr && wire::may_run(timed.seen.state)) return true;
         }

@@ -5,6 +5,7 @@
 #include "heartbeat/base/ids.hpp"
 #include "heartbeat/base/time.hpp"
 #include "heartbeat/core/cluster/cluster_state.hpp"
+#include "heartbeat/placement/host_report.hpp"
 #include "heartbeat/wire/bus/hypervisor_report.hpp"
 #include "heartbeat/wire/local/guard_line.hpp"
 
@@ -47,8 +48,9 @@ class VmView {
     bool names_silent_disk(MemberId member, Instant now) const;
     /// The member that reports the VM as running without owning it, or `no_member_id`.
     MemberId unowned_runner(const VmUuid& uuid, Instant now) const;
-    /// Does a member other than `self` shut down, and still run a guest?
-    bool is_another_stopping(MemberId self, Instant now) const;
+    /// Does a member other than `self` shut down, and still run a guest? A postponed reboot does
+    /// not count, since it may be waiting for `self` to go.
+    bool is_another_stopping(MemberId self, const placement::Hosts& hosts, Instant now) const;
     /// The questions and answers of the other members' guards, for the guard of `self`.
     wire::DiskReport disk_report_for(MemberId self, Instant now) const;
     std::vector<std::pair<MemberId, wire::VmRemark>> remarks(const VmUuid& uuid, Instant now) const;

@@ -24,8 +24,7 @@ std::string proof_of(const api::CondemnedState& condemned) {
         return "its lease and its watchdog have run out";
     if (condemned.receipt == Receipt::storage_cut) return "it is cut off from its storage";
     if (condemned.receipt == Receipt::no_vms) return "it has reported that it runs no VMs";
-    if (condemned.cause == api::CondemnedFor::power_off)
-        return "its power was off already, and Inquest powers on no node that it found off";
+    if (condemned.cause == api::CondemnedFor::power_off) return "its power was off already";
     return (condemned.switched_by.empty() ? "a fence device" : condemned.switched_by) +
            " switched it off";
 }
@@ -45,11 +44,19 @@ Finding fenced_node(const api::Peer& peer) {
     } else if (peer.power_on && peer.power_on->entry > condemned.entry &&
                peer.power_on->stage != PowerOn::Stage::failed) {
         finding.remedy = peer.name + " is being powered on. Check it if it does not come back.";
+    } else if (condemned.receipt == Receipt::power_off && condemned.stays_off.empty()) {
+        finding.remedy = peer.name + " will be powered on. Check it if it does not come back.";
     } else if (condemned.receipt == Receipt::power_off) {
         finding.command = "inquest fence on " + peer.name;
-        finding.remedy =
-            fmt::format("Check {} and boot it, for example with `{}`. It rejoins by itself.",
-                        peer.name, finding.command);
+        finding.remedy = fmt::format(
+            "{0} stays off, because {1}. Check {0} and boot it, for example with `{2}`. It rejoins "
+            "by itself.",
+            peer.name, condemned.stays_off, finding.command);
+    } else if (condemned.receipt == Receipt::self_fence_elapsed) {
+        finding.remedy = fmt::format(
+            "Inquest does not power {0} on, because no fence device has switched it off. If it "
+            "does not come back, check {0} and boot it. It rejoins by itself.",
+            peer.name);
     } else if (condemned.receipt == Receipt::storage_cut) {
         finding.remedy = "Check " + peer.name +
                          ", and boot it, or reboot it if it still runs. It rejoins by itself.";

@@ -40,6 +40,14 @@ bool is_bus_up(const api::Paths& paths) {
     });
 }
 
+/// Half of the votes renew a lease, though they are no quorum.
+bool is_renewed(const api::LeaseState& lease) {
+    const Duration age_max = std::min<Duration>(2s, lease.length / 4);
+    const auto is_fresh = [&](const api::LeaseGrant& one) { return one.age && *one.age < age_max; };
+    const auto fresh = std::ranges::count_if(lease.grants, is_fresh);
+    return lease.needed > 0 && static_cast<std::uint64_t>(fresh) >= lease.needed;
+}
+
 /// What becomes of the VMs of a node without quorum.
 std::string quorum_impact(const Replies& replies) {
     const api::Status& status = replies.status;
@@ -50,6 +58,10 @@ std::string quorum_impact(const Replies& replies) {
     });
     if (!has_lease(status) || at_risk == 0)
         return status.node + " starts no guarded VM until the quorum returns.";
+    if (is_renewed(status.lease))
+        return "The VMs of " + status.node +
+               " keep running, as half of the votes renew its lease. No guarded VM starts until "
+               "the quorum returns.";
     const Duration left = status.lease_remaining.value_or(Duration::zero());
     return fmt::format("Unless the quorum returns, {} halts {} VM{} within {} s.", status.node,
                        at_risk, at_risk == 1 ? "" : "s",

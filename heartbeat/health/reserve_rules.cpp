@@ -34,7 +34,7 @@ void check_votes(const api::Status& status, Raised& raise) {
 }
 
 void check_room_for(const api::Vm& vm, Raised& raise) {
-    const std::string name = shell_word(vm.name);
+    const std::string name = shell_name(vm.name);
     Finding& finding =
         raise("vm-no-failover",
               {.subject = vm.name,
@@ -47,9 +47,9 @@ void check_room_for(const api::Vm& vm, Raised& raise) {
     if (vm.nodes.size() == 1) {
         finding.cause = "its --nodes allow only " + vm.nodes.front();
         finding.remedy = fmt::format(
-            "Allow more nodes, as with `inquest vm guard {0} --nodes all`. If one node is "
-            "intended, run `inquest health mute vm-no-failover {0} --for 365d`.",
-            name);
+            "Allow more nodes, as with `inquest vm guard {}`. If one node is intended, run "
+            "`inquest health mute vm-no-failover {}`.",
+            shell_name(vm.name, "", "--nodes all"), shell_name(vm.name, "", "--for 365d"));
     } else if (std::ssize(vm.fits) > std::ranges::count(vm.fits, finding.node)) {
         finding.cause = "the other VMs of " + finding.node + " would take the room that is left";
         finding.remedy = "Stop or shrink a VM, or add memory; `inquest capacity` has the figures.";
@@ -89,7 +89,7 @@ void check_standby_starts(const Replies& replies, const std::string& node, Raise
               .cause = why.empty() ? "the hypervisor's log there has the reason" : why,
               .remedy = fmt::format("Correct the cause on {}. `inquest vm start {}` then clears "
                                     "that VM's failures, and leaves it running.",
-                                    node, shell_word(name))});
+                                    node, shell_name(name))});
 }
 
 /// `inquest vm rebalance` also evens out smaller differences.

@@ -17,7 +17,7 @@ Finding of_vm(const api::BriefVm& vm, const std::string& predicate) {
             .node = vm.owner.value_or(""),
             .what = label(vm) + " " + predicate,
             .cause = vm.why.empty() ? "its node reports no cause" : vm.why,
-            .remedy = "See `inquest explain " + shell_word(vm.name) + "`.",
+            .remedy = "See `inquest explain " + shell_name(vm.name) + "`.",
             .vms = {vm.name}};
 }
 
@@ -28,7 +28,7 @@ std::string resume_remedy(const api::BriefVm& vm) {
         vm.name.find_first_not_of("0123456789") == std::string::npos
             ? fmt::format("`qm resume {0}` on {1}, or `pct resume {0}` for a container", vm.name,
                           node)
-            : fmt::format("`virsh resume {}` on {}", shell_word(vm.name), node);
+            : fmt::format("`virsh resume {}` on {}", shell_name(vm.name), node);
     // A copy whose migration is not settled may be older than its disks.
     return "If a person paused it, run " + resume + ". Never resume one that is migrating.";
 }
@@ -39,8 +39,8 @@ void offer_move(const api::Vm& vm, const std::string& lead, Finding& finding) {
         return node != finding.node && std::ranges::count(vm.unsound, node) == 0;
     });
     if (target == vm.fits.end() || vm.moving_to) return;
-    finding.command = fmt::format("inquest vm move {} {}", shell_word(vm.name), *target);
-    if (has_code(finding, "vm-no-uplink")) finding.command += " --restart";
+    const char* options = has_code(finding, "vm-no-uplink") ? "--restart" : "";
+    finding.command = "inquest vm move " + shell_name(vm.name, *target, options);
     finding.remedy = fmt::format("{} `{}`.", lead, finding.command);
 }
 
@@ -94,12 +94,12 @@ void check_state(const api::Vms& all, const api::BriefVm& vm, Raised& raise) {
     Finding finding = of_vm(vm, vm.state == VmState::unknown ? "is not known to run" : "is down");
     if (vm.state == VmState::failed) {
         finding.cause += last_failure(find_vm(all, vm.name));
-        finding.command = "inquest vm start " + shell_word(vm.name);
+        finding.command = "inquest vm start " + shell_name(vm.name);
         finding.remedy = "Correct the cause, then run `" + finding.command + "`.";
     } else if (vm.state == VmState::paused) {
         finding.what = label(vm) + (vm.down ? " is down" : " is paused");
         finding.remedy = is_saved(find_vm(all, vm.name))
-                             ? "`inquest vm start " + shell_word(vm.name) + "` restores it."
+                             ? "`inquest vm start " + shell_name(vm.name) + "` restores it."
                              : resume_remedy(vm);
     }
     // A container is `stopping` throughout a backup in stop mode.

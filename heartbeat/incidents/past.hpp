@@ -40,7 +40,8 @@ struct Past {
     std::vector<VmAvailability> vms;  ///< for the caller to add
     /// From then on `vms` comes from the cluster's history, and this node has missed nothing.
     std::optional<Wall> shared_since{};
-    std::vector<Wall> unmeasured{};  ///< all nodes have missed the time before each
+    std::vector<Wall> unmeasured{};             ///< all nodes have missed the time before each
+    std::vector<std::string> without_device{};  ///< nodes, as of now; for the caller to add
 };
 
 /// `all` events of one node, oldest first, up to `now`. The period begins with the first of them,

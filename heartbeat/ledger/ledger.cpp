@@ -117,9 +117,11 @@ void Ledger::on(const Persisted& persisted) {
     if (persisted.number > last_write_) return;
     for (; !writes_.empty() && writes_.front().number <= persisted.number; writes_.pop_front()) {
         written_ = writes_.front().number;
+        if (written_ == ballot_write_ && vote_ != no_member_id)
+            note_vote_written(now_ - writes_.front().asked);
         if (role_ == Role::leader) durable_ = std::max(durable_, writes_.front().last);
     }
-    if (role_ == Role::candidate && written_ >= vote_write_) count_vote(settings_.self);
+    if (role_ == Role::candidate && !writes_vote()) count_vote(settings_.self);
 }
 
 // ---- Messages ----------------------------------------------------------------------------------
@@ -208,7 +210,7 @@ void Ledger::number_draft(Actions& out) {
     if (is_empty(draft_)) return;
     draft_.number = ++last_write_;
     draft_.commit = commit_;
-    writes_.push_back({last_write_, log_.last()});
+    writes_.push_back({last_write_, log_.last(), now_});
     out.emplace_back(std::exchange(draft_, {}));
 }
 

@@ -11,7 +11,8 @@
 // Durability: each step asks for at most one transaction, a Persist. A vote, an acknowledgement or
 // any other answer that a step gives leaves only when Persisted has come back for all that was
 // asked for until then. Only a leader's requests do not wait: it may send entries while it writes
-// them, but counts itself only when they are durable (10.2.1).
+// them, but counts itself only when they are durable (10.2.1). Neither does the sign of life of a
+// follower with a slow disk, which promises nothing.
 #pragma once
 
 #include "heartbeat/base/random.hpp"
@@ -80,6 +81,7 @@ class Ledger {
     struct Write {
         std::uint64_t number;
         Index last;  ///< of the log as it makes it
+        Instant asked;
     };
     struct Withheld {
         std::uint64_t number;  ///< leaves when this Persist is durable
@@ -124,13 +126,19 @@ class Ledger {
     // Elections (ledger_election.cpp).
     void become(Role role, MemberId leader);
     void enter(Term term);
+    void write_ballot();
     void canvass();
     void campaign();
     void ask_for_votes(VoteRequest::Stage stage);
+    bool completes_majority(Voters& granted, MemberId voter) const;
+    void count_promise(MemberId voter);
     void count_vote(MemberId voter);
     void lead();
     bool may_campaign() const;
     bool may_vote(const Message& message, const VoteRequest& request) const;
+    bool writes_vote() const { return vote_ != no_member_id && written_ < ballot_write_; }
+    bool awaits_election() const { return writes_vote() || now_ < election_lasts_until_; }
+    void note_vote_written(Duration took);
     bool hears_leader() const;
     bool follow(const Message& message);
     Instant majority_heard_at() const;
@@ -206,8 +214,10 @@ class Ledger {
     MemberId leader_;
     Instant heard_leader_;
     Instant election_due_;
-    Voters granted_;                ///< votes, or promises of them
-    std::uint64_t vote_write_ = 0;  ///< the Persist that makes the own vote durable
+    Instant election_lasts_until_{};  ///< the one in which it has voted, if disks are slow
+    Voters promised_;                 ///< would vote for this server in the next term
+    Voters granted_;                  ///< have voted for it in this one
+    std::uint64_t ballot_write_ = 0;  ///< the Persist that makes the term and the vote durable
 
     // Of a leader.
     std::map<MemberId, Progress> followers_;

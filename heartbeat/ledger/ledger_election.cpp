@@ -1,5 +1,6 @@
 // Elections: 3.4, with the two guards against needless ones: a canvass before a candidature (9.6),
-// and no vote while a leader lives (4.2.3).
+// and no vote while a leader lives (4.2.3). No timeout ends a candidature or a term because a disk
+// is slow.
 #include "heartbeat/base/assert.hpp"
 #include "heartbeat/ledger/ledger.hpp"
 
@@ -14,6 +15,8 @@ void Ledger::become(Role role, MemberId leader) {
     }
     role_ = role;
     leader_ = leader;
+    if (leader != no_member_id) election_lasts_until_ = {};
+    promised_.clear();
     granted_.clear();
 }
 
@@ -22,8 +25,13 @@ void Ledger::enter(Term term) {
     INQUEST_ASSERT(term > term_);
     term_ = term;
     vote_ = no_member_id;
-    draft_.ballot = {.term = term_, .vote = vote_};
+    write_ballot();
     become(Role::follower, no_member_id);
+}
+
+void Ledger::write_ballot() {
+    draft_.ballot = {.term = term_, .vote = vote_};
+    ballot_write_ = last_write_ + 1;
 }
 
 void Ledger::on(const StepDown&) {
@@ -35,12 +43,25 @@ void Ledger::put_off_election() {
                                     random_.below(settings_.election_max - settings_.election_min));
 }
 
+/// The other voters' disks may be as slow as this one. The bound is for a single long stall.
+void Ledger::note_vote_written(Duration took) {
+    if (leader_ != no_member_id || took < settings_.append_interval) return;
+    election_lasts_until_ = after(now_, std::min(2 * took, 8 * settings_.election_max));
+}
+
 /// Would a majority vote for this node? Asked without a new term, so that a node that was cut off
-/// and comes back does not depose a leader that lives (9.6).
+/// and comes back does not depose a leader that lives (9.6). A candidate stays one meanwhile: a
+/// slow disk may still be writing the vote that it lacks.
 void Ledger::canvass() {
-    become(Role::canvasser, no_member_id);
+    if (awaits_election()) return put_off_election();
+    if (role_ == Role::candidate) {
+        put_off_election();
+        promised_.clear();
+    } else {
+        become(Role::canvasser, no_member_id);
+    }
     ask_for_votes(VoteRequest::Stage::would_you);
-    count_vote(settings_.self);
+    count_promise(settings_.self);
 }
 
 /// The vote for itself counts, and the requests leave, when it is durable.
@@ -48,8 +69,7 @@ void Ledger::campaign() {
     enter(Term(term_.value + 1));
     become(Role::candidate, no_member_id);
     vote_ = settings_.self;
-    draft_.ballot = {.term = term_, .vote = vote_};
-    vote_write_ = last_write_ + 1;
+    write_ballot();
     ask_for_votes(VoteRequest::Stage::give);
 }
 
@@ -62,16 +82,19 @@ void Ledger::ask_for_votes(VoteRequest::Stage stage) {
 
 /// A candidate needs a majority of the newest configuration in its log (4.1), itself only if it
 /// votes there.
-void Ledger::count_vote(MemberId voter) {
+bool Ledger::completes_majority(Voters& granted, MemberId voter) const {
     const Voters& voters = log_.membership().now.voters;
-    if (!contains(voters, voter) || contains(granted_, voter)) return;
-    granted_.push_back(voter);
-    if (granted_.size() < majority(voters.size())) return;
-    if (role_ == Role::canvasser) {
-        campaign();
-    } else {
-        lead();
-    }
+    if (!contains(voters, voter) || contains(granted, voter)) return false;
+    granted.push_back(voter);
+    return granted.size() >= majority(voters.size());
+}
+
+void Ledger::count_promise(MemberId voter) {
+    if (completes_majority(promised_, voter)) campaign();
+}
+
+void Ledger::count_vote(MemberId voter) {
+    if (completes_majority(granted_, voter)) lead();
 }
 
 void Ledger::lead() {
@@ -100,7 +123,7 @@ void Ledger::on(const Message& message, const VoteRequest& request) {
         become(Role::follower, no_member_id);
         put_off_election();
         vote_ = message.from;
-        draft_.ballot = {.term = term_, .vote = vote_};
+        write_ballot();
     }
     reply(message.from,
           VoteReply{request.stage, yes ? VoteReply::Answer::yes : VoteReply::Answer::no});
@@ -108,19 +131,23 @@ void Ledger::on(const Message& message, const VoteRequest& request) {
 }
 
 /// One vote a term, to a log that lacks nothing that may be committed (3.6.1). One who knows of no
-/// cluster may have lost what it once acknowledged, and gives none.
+/// cluster may have lost what it once acknowledged, and gives none. Votes that are being written
+/// may yet elect a leader, whom a promise would depose at once.
 bool Ledger::may_vote(const Message& message, const VoteRequest& request) const {
     if (log_.membership().blank()) return false;
     if (!log_.no_newer_than(request.last_index, request.last_term)) return false;
-    if (request.stage == VoteRequest::Stage::would_you) return true;
+    if (request.stage == VoteRequest::Stage::would_you) return !awaits_election();
     return vote_ == no_member_id || vote_ == message.from;
 }
 
 void Ledger::on(const Message& message, const VoteReply& reply) {
-    const Role asked = reply.stage == VoteRequest::Stage::give ? Role::candidate : Role::canvasser;
     // Nobody was asked before the own vote was durable.
-    if (role_ == Role::candidate && written_ < vote_write_) return;
-    if (role_ == asked && reply.answer == VoteReply::Answer::yes) count_vote(message.from);
+    if (reply.answer != VoteReply::Answer::yes || writes_vote()) return;
+    if (reply.stage == VoteRequest::Stage::give) {
+        if (role_ == Role::candidate) count_vote(message.from);
+    } else if (role_ == Role::canvasser || !promised_.empty()) {
+        count_promise(message.from);
+    }
 }
 
 /// Is there a leader that need not fear an election? One who leads checks its majority itself.
@@ -129,7 +156,8 @@ bool Ledger::hears_leader() const {
     return leader_ != no_member_id && now_ < after(heard_leader_, settings_.election_min);
 }
 
-/// The sender leads this term; false if that cannot be.
+/// The sender leads this term; false if that cannot be. While a slow write withholds the answers,
+/// the leader gets an empty refusal as a sign of life.
 bool Ledger::follow(const Message& message) {
     if (role_ == Role::leader || (leader_ != no_member_id && leader_ != message.from)) {
         drop(Dropped::second_leader);
@@ -138,6 +166,9 @@ bool Ledger::follow(const Message& message) {
     if (leader_ == no_member_id) become(Role::follower, message.from);
     heard_leader_ = now_;
     put_off_election();
+    const bool is_slow =
+        !writes_.empty() && now_ >= after(writes_.front().asked, settings_.append_interval);
+    if (is_slow && written_ >= ballot_write_) send(message.from, AppendRefused{});
     return true;
 }
 
@@ -145,7 +176,7 @@ bool Ledger::follow(const Message& message) {
 Instant Ledger::majority_heard_at() const {
     FixedVector<Instant, voters_max> heard;
     for (const MemberId voter : log_.membership().now.voters) {
-        heard.push_back(voter == settings_.self ? now_ : followers_.at(voter).heard);
+        heard.push_back(voter == settings_.self ? now_ : followers_.at(voter).last_sign());
     }
     return reached_by_majority(heard);
 }

@@ -170,6 +170,11 @@ void Ledger::on(const Message& message, const AppendRefused& reply) {
     const auto follower = followers_.find(message.from);
     if (follower == followers_.end()) return;
     Progress& progress = follower->second;
+    // Every log matches at index 0, so this is only a sign of life.
+    if (reply.previous == Index{}) {
+        progress.writing = now_;
+        return;
+    }
     progress.answers(now_);
     if (reply.previous > log_.last()) return drop(Dropped::malformed);
     const bool stale = progress.state == Progress::State::probing

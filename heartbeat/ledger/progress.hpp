@@ -5,6 +5,7 @@
 #include "heartbeat/base/time.hpp"
 #include "heartbeat/ledger/entry.hpp"
 
+#include <algorithm>
 #include <cstdint>
 
 namespace inquest::ledger {
@@ -25,6 +26,7 @@ struct Progress {
     Index told;                     ///< the commit index that was last sent
     Instant heard;                  ///< its newest answer, or the beginning of the term
     bool answered = false;          ///< to this leader, ever
+    Instant writing;                ///< its newest sign of life during a slow write
     Index sent;                     ///< the snapshot that is being sent
     std::uint64_t taken_bytes = 0;  ///< how much of it is there
     Index awaited;                  ///< its newest own proposal
@@ -33,8 +35,14 @@ struct Progress {
         heard = now;
         answered = true;
     }
+    Instant last_sign() const { return std::max(heard, writing); }
     void probe_from(Index index) {
-        *this = {.match = match, .next = index, .told = told, .heard = heard, .answered = answered};
+        *this = {.match = match,
+                 .next = index,
+                 .told = told,
+                 .heard = heard,
+                 .answered = answered,
+                 .writing = writing};
     }
     void flow_from(Index index) {
         probe_from(index);

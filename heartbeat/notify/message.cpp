@@ -178,7 +178,7 @@ class Story {
                 owner != seen_.owners.end() && owner->second != one.node)
                 lines.push_back(
                     fmt::format("If {} is to run on {} again, run `inquest vm move {} {}`.",
-                                label_in(seen_, one.vm), one.node, shell_word(one.vm), one.node));
+                                label_in(seen_, one.vm), one.node, shell_name(one.vm), one.node));
         }
         std::erase(lines, "");
         return lines.empty() ? Lines{"Nothing."} : lines;

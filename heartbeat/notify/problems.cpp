@@ -151,11 +151,11 @@ std::optional<Problem> problem_in(const incidents::Event& event, const Observati
                    .is_notable = true,
                    .what = what,
                    .why = std::string(incidents::cause_phrase(down->cause)),
-                   .remedy = fmt::format("See `inquest explain {}`.", shell_word(down->vm)),
+                   .remedy = fmt::format("See `inquest explain {}`.", shell_name(down->vm)),
                    .over = what,
                    .afterwards = fmt::format(
                        "Look for the cause with `inquest vm show {}`, and in the logs of {}.",
-                       shell_word(down->vm), down->node)};
+                       shell_name(down->vm), down->node)};
 }
 
 Problem silent_daemon(const std::string& node) {

@@ -16,9 +16,9 @@ bool is_announcing(const ClusterState& state, const Host& host) {
            host.age <= state.timing.lease + announcement_lingers;
 }
 
-/// This node may hear a voter that the host does not, or one that has returned since.
+/// This node may hear a voter that has returned since the announcement.
 bool ends_quorum(const ClusterState& state, const Host& host) {
-    return state.armed == Armed::yes && host.quorum != QuorumOutlook::kept &&
+    return state.armed == Armed::yes && host.quorum == QuorumOutlook::ends &&
            finding_of(host, Finding::Kind::ends_quorum) != nullptr;
 }
 
@@ -27,6 +27,18 @@ bool outlives_lease(const ClusterState& state, const GuardedVm& vm) {
     if (vm.settings.on_isolation != OnIsolation::keep_running) return false;
     const AgreedMember* owner = vm.owner ? state.member(vm.owner->member) : nullptr;
     return owner == nullptr || is_confirmed_by_power(state, owner->fence);
+}
+
+/// A cut may leave some hosts their leases. Those keep their VMs, and take the ones that move.
+bool has_lasting_lease(const ClusterState& state, const Hosts& hosts, const GuardedVm& vm) {
+    const auto lasts = [](const Host& host) {
+        return !host.is_leaving && host.quorum == QuorumOutlook::kept;
+    };
+    const auto owner = is_owned(state, vm)
+                           ? std::ranges::find(hosts, vm.owner->member, &Host::member)
+                           : hosts.end();
+    if (owner != hosts.end() && !owner->is_leaving) return lasts(*owner);
+    return std::ranges::any_of(hosts, lasts);
 }
 
 /// Such a guest waits for its disks, as an unguarded one does.
@@ -68,6 +80,16 @@ const Finding* finding_of(const Host& host, Finding::Kind kind) {
     return found == host.findings->end() ? nullptr : &*found;
 }
 
+bool says_of_shutdown(const Host& host, unsigned number) {
+    return host.findings &&
+           std::ranges::count(*host.findings, Finding{Finding::Kind::shuts_down, "", number}) > 0;
+}
+
+bool is_rebooting(const Host& host) {
+    return host.is_leaving && host.age < boot_time_max &&
+           !says_of_shutdown(host, shutdown_powers_off);
+}
+
 std::string announcement_of(const ClusterState& state, const Host& host) {
     if (!is_announcing(state, host)) return "";
     const std::string lead = "the shutdown of " + state.member(host.member)->name;
@@ -95,9 +117,7 @@ bool is_undecided(const ClusterState& state, const Hosts& hosts, MemberId member
     if (host == hosts.end() || !host->is_leaving || ends_quorum(state, *host)) return false;
     const Finding* own = finding_of(*host, Finding::Kind::shuts_down);
     if (own != nullptr && own->number == shutdown_awaits_count) return true;
-    const AgreedMember* agreed = state.member(member);
-    return state.armed == Armed::yes && host->quorum != QuorumOutlook::kept && agreed != nullptr &&
-           agreed->votes == Vote::yes;
+    return state.armed == Armed::yes && host->quorum != QuorumOutlook::kept;
 }
 
 std::map<VmUuid, MemberId> vms_going_down(const ClusterState& state, const Hosts& hosts) {
@@ -107,7 +127,8 @@ std::map<VmUuid, MemberId> vms_going_down(const ClusterState& state, const Hosts
         const bool ends_leases = ends_quorum(state, host);
         if (!ends_leases && is_replaced(hosts, host)) continue;
         for (const GuardedVm& vm : state.vms.list) {
-            if ((ends_leases && !outlives_lease(state, vm)) ||
+            if ((ends_leases && !outlives_lease(state, vm) &&
+                 !has_lasting_lease(state, hosts, vm)) ||
                 (ends_storage(host, vm) && !is_left_running(state, hosts, vm)))
                 all.try_emplace(vm.uuid, host.member);
         }

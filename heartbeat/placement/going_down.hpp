@@ -14,6 +14,9 @@ namespace inquest::placement {
 /// A daemon that restarts is heard again within this time.
 inline constexpr Duration restart_silence_max = std::chrono::seconds(15);
 
+/// A host that reboots is back within this time.
+inline constexpr Duration boot_time_max = std::chrono::minutes(10);
+
 /// systemd has forced any shutdown by then.
 inline constexpr Duration departure_time_max = std::chrono::minutes(30);
 
@@ -29,6 +32,18 @@ inline constexpr unsigned shutdown_stops_unguarded = 2;
 inline constexpr unsigned shutdown_awaits_disks = 3;
 /// That of a further one, while a power-off keeps its vote for guests that wait for their disks.
 inline constexpr unsigned shutdown_keeps_leases = 4;
+/// That of a further one, if the shutdown is no reboot.
+inline constexpr unsigned shutdown_powers_off = 5;
+/// That of a further one, while a reboot is postponed. The other hosts may count on its vote.
+inline constexpr unsigned shutdown_is_postponed = 6;
+/// That of a further one, once a reboot has no time left to wait for other hosts.
+inline constexpr unsigned shutdown_is_hurried = 7;
+
+/// True if the host has a finding `shuts_down` with that number.
+bool says_of_shutdown(const Host& host, unsigned number);
+
+/// True if the host reboots, and may be expected back.
+bool is_rebooting(const Host& host);
 
 /// The host's first finding of that kind, or null.
 const Finding* finding_of(const Host& host, Finding::Kind kind);

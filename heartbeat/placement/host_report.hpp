@@ -33,8 +33,8 @@ struct Finding {
         storage_hung,
         no_uplink,
         // What this host has, of the things that the VM's owner reports as lost.
-        storage_readable,
-        has_uplink,  ///< the text names the link
+        storage_readable,  ///< a text names one of its storages to which guests write here
+        has_uplink,        ///< the text names the link
         // For the VMs that start after this one.
         is_running,  ///< for at least `number` seconds
         is_healthy,
@@ -49,6 +49,11 @@ struct Finding {
         ends_quorum,     ///< the voters that stay are no quorum
         ends_storage,    ///< the VMs lose their disks with it; the text names the part of Ceph
         runs_unguarded,  ///< these VMs run here, and are not guarded; from level 5 on
+        // As in wire::VmService; from level 5 on.
+        awaits_start_turn,
+        has_job,
+        uplink_doubtful,  ///< it fails, and does not count as lost yet; from level 5 on
+        uplink_unproven,  ///< a path on its port fails, at either end; from level 5 on
     };
     Kind kind = Kind::missing;
     std::string text{};  ///< for display, without the names of the host and of the VMs
@@ -59,7 +64,7 @@ struct Finding {
 
     friend auto operator<=>(const Finding&, const Finding&) = default;
 };
-inline constexpr std::size_t finding_kinds = 23;
+inline constexpr std::size_t finding_kinds = 27;
 /// The `number` of a `missing` thing that a live migration does not need.
 inline constexpr std::uint32_t only_for_start = 1;
 /// With these limits a finding fits one datagram. More VMs take several findings.
@@ -125,10 +130,10 @@ constexpr bool is_lack(Finding::Kind kind) {
            kind == Finding::Kind::storage_doubtful;
 }
 
-/// Whether the voters that do not shut down are a quorum.
+/// Whether a lease outlasts the hosts that shut down.
 enum class QuorumOutlook : std::uint8_t {
     kept,
-    doubtful,  ///< only with one that has just fallen silent, and may be restarting its daemon
+    doubtful,  ///< only if a voter returns: it reboots, or has just fallen silent
     ends,
 };
 
@@ -148,11 +153,12 @@ struct Host {
     /// The VMs for which it has reported a lack within last_node_wait, and no longer does;
     /// ascending.
     std::vector<VmUuid> lately_lacking{};
-    /// The VMs that this daemon knows it to have owned since it booted, and since any host came
-    /// back from a shutdown; ascending.
+    /// The VMs that this daemon knows it to have owned since it booted, without those that a
+    /// shutdown of other hosts may have stopped; ascending.
     std::vector<VmUuid> owned_since_boot{};
     bool is_leaving = false;  ///< its machine shuts down, or has done so and is not back
-    QuorumOutlook quorum = QuorumOutlook::kept;  ///< as this node sees it; the same for all hosts
+    /// Of its own lease if the host stays, and of the others' if it leaves.
+    QuorumOutlook quorum = QuorumOutlook::kept;
 
     bool is_heard() const { return is_responsive && age <= report_age_max; }
 };

@@ -4,6 +4,7 @@
 #include "heartbeat/core/cluster/saved_memory.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/core/cluster/vm_startup.hpp"
+#include "heartbeat/core/settings/patience.hpp"
 #include "heartbeat/placement/platform_order.hpp"
 #include "heartbeat/placement/return_wait.hpp"
 #include "heartbeat/placement/start_order.hpp"
@@ -15,7 +16,7 @@ namespace inquest::placement {
 namespace {
 
 /// A guest that has migrated stays paused until its destination owns it. A start elsewhere costs
-/// its memory, so the planner waits this long for the destination.
+/// its memory, so the planner waits at least this long for the destination.
 constexpr Duration destination_timeout = std::chrono::seconds(10);
 /// It waits longer for a destination that it hears, and whose guard or hypervisor is away.
 constexpr Duration destination_recovery_timeout = std::chrono::seconds(60);
@@ -60,18 +61,22 @@ bool has_healthy_owner(const ClusterState& state, const GuardedVm& vm) {
 }
 
 /// True if the VM has migrated to a node that is not ready now, but was a moment ago.
-bool awaits_destination(const GuardedVm& vm, const Hosts& hosts) {
+bool awaits_destination(const ClusterState& state, const GuardedVm& vm, const Hosts& hosts) {
     if (!vm.last_migration || vm.last_migration->epoch != vm.epoch) return false;
     const auto destination = std::ranges::find(hosts, vm.last_migration->member, &Host::member);
     const bool is_away =
         destination != hosts.end() && !(destination->is_heard() && destination->resources.ready);
     if (!is_away) return false;
     const bool is_restart_requested = vm.is_started_by_hand && !vm.move.is_live_only;
-    const bool may_recover = destination->age < destination_timeout &&
-                             !destination->resources.evacuates && !is_restart_requested;
+    const AgreedMember* member = state.member(destination->member);
+    Duration patience = destination_timeout;
+    if (member != nullptr && !member->condemnation)
+        patience = std::max(patience, move_patience(state.timing.condemn_after));
+    const bool may_recover =
+        destination->age < patience && !destination->resources.evacuates && !is_restart_requested;
     // A new daemon may never have seen the destination ready: it counts from its own start.
     return std::min(destination->since_ready, destination->watched_for) <
-           (may_recover ? destination_recovery_timeout : destination_timeout);
+           (may_recover ? std::max(destination_recovery_timeout, patience) : destination_timeout);
 }
 
 VmBlocker blocker_of(const Obstacle& obstacle) {
@@ -176,7 +181,8 @@ VmPlan plan_vms(const ClusterState& state, const Hosts& hosts, std::int64_t wall
     const auto waits = [&](const GuardedVm& vm) { return !has_healthy_owner(state, vm); };
     for (const GuardedVm* vm : by_priority(state, waits)) {
         auto blocker = own_blocker_of(state, *vm, wall_seconds);
-        if (!blocker && awaits_destination(*vm, hosts)) blocker = VmBlocker::awaits_destination;
+        if (!blocker && awaits_destination(state, *vm, hosts))
+            blocker = VmBlocker::awaits_destination;
         if (blocker) {
             plan.waiting.push_back({vm->uuid, *blocker});
             continue;

@@ -68,11 +68,16 @@ bool is_storage_down(const ClusterState& state, const Scheduler& scheduler, cons
 
 /// True while neither the VM nor any that waits behind it could start. Its turn begins afterwards,
 /// so that the users of a storage keep their order when it returns.
-bool is_queue_blocked(const ClusterState& state, const Scheduler& scheduler, const GuardedVm& vm) {
+bool is_queue_blocked(const ClusterState& state, const Scheduler& scheduler, const VmPlan& plan,
+                      const GuardedVm& vm) {
+    const auto awaits_arming = [&](const GuardedVm& later) {
+        const auto waiting = std::ranges::find(plan.waiting, later.uuid, &WaitingVm::vm);
+        return waiting != plan.waiting.end() && waiting->blocker == VmBlocker::not_armed;
+    };
     return do_all_nodes_find(state, scheduler, vm, hinders_start) &&
            std::ranges::all_of(state.vms.list, [&](const GuardedVm& later) {
                return later.target_role != TargetRole::running || is_with_its_owner(state, later) ||
-                      !starts_before(state, vm, later) ||
+                      !starts_before(state, vm, later) || awaits_arming(later) ||
                       do_all_nodes_find(state, scheduler, later, hinders_start);
            });
 }
@@ -117,9 +122,12 @@ void TurnWatch::follow(const ClusterState& state, const Hosts& hosts, const VmPl
         const Duration length = turn_length(state, hosts, vm);
         if (vm.progress && length == turn_with_node) continue;
         if (!scheduler) scheduler.emplace(state, hosts);
-        if (is_queue_blocked(state, *scheduler, vm)) continue;
+        if (is_queue_blocked(state, *scheduler, plan, vm)) continue;
         due.insert(vm.uuid);
-        began_.try_emplace({vm.uuid, length}, now);
+        Instant& began = began_.try_emplace({vm.uuid, length}, now).first->second;
+        if (length == turn_with_node && now - began < length &&
+            scheduler->finding(vm.owner->member, vm, Finding::Kind::awaits_start_turn) != nullptr)
+            began = now;
     }
     for (const WaitingVm& waiting : plan.waiting) {
         if (waiting.blocker == VmBlocker::awaits_order) due.erase(waiting.vm);

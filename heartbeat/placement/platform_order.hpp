@@ -15,7 +15,8 @@ namespace inquest::placement {
 
 /// Later VMs wait this long for one that no node starts.
 inline constexpr Duration turn_without_node = std::chrono::seconds(30);
-/// They wait this long, once, for one that its owner is starting.
+/// They wait this long, once, for one that its owner is starting. The time counts from the end of
+/// its wait for that node's other starts.
 inline constexpr Duration turn_with_node = std::chrono::seconds(60);
 
 /// The VMs that later ones wait for now.

@@ -48,11 +48,12 @@ bool may_leave(const ClusterState& state, const Scheduler& scheduler, const Guar
     return known_memory(scheduler, from) != nullptr && shall_run_at(vm, from) &&
            state.member(from)->maintenance == Maintenance::off && vm.home == no_member_id &&
            !service_options(vm.settings).failback && lost_storage(scheduler, vm, from) == nullptr &&
+           scheduler.finding(from, vm, Finding::Kind::has_job) == nullptr &&
            scheduler.finding(from, vm, Finding::Kind::huge_pages) == nullptr;
 }
 
 bool suits(const Scheduler& scheduler, const GuardedVm& vm, MemberId to) {
-    return scheduler.fits(vm, to, Purpose::automatic) && scheduler.is_sound_for(vm, to) &&
+    return scheduler.fits(vm, to, Purpose::automatic) && scheduler.is_proven_for(vm, to) &&
            scheduler.restart_reason(vm, to).empty() &&
            scheduler.best(vm, {vm.owner->member, to}) == to;
 }

@@ -247,7 +247,7 @@ class HostRecovery {
                 return std::ranges::any_of(
                     good, [&](const Finding* one) { return one->text == link->subject(); });
             };
-            return scheduler_.is_sound_for(vm, other) && std::ranges::all_of(links, is_good);
+            return is_refuge(state_, scheduler_, vm, other) && std::ranges::all_of(links, is_good);
         };
         const std::vector<MemberId> better = others_that(has_all);
         if (!better.empty() && may_restart(vm) && !why_not_live(vm, better).empty())

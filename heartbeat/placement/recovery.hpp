@@ -49,8 +49,8 @@ struct RecoveryPlan {
     std::vector<Trouble> troubles;
 };
 
-/// `wall_seconds`: since 1970, by the coordinator's clock. `overdue`: the VMs whose outlook has
-/// been `awaits_restart` for network_restart_delay.
+/// `wall_seconds`: since 1970, by the coordinator's clock. `overdue`: the VMs that nobody has
+/// reached, and that have been unable to migrate, for network_restart_delay.
 RecoveryPlan plan_recovery(const ClusterState& state, const Hosts& hosts, std::int64_t wall_seconds,
                            const std::set<VmUuid>& overdue = {});
 

@@ -3,6 +3,7 @@
 #include "heartbeat/core/cluster/move_rules.hpp"
 #include "heartbeat/core/cluster/recovery_rules.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
+#include "heartbeat/placement/plans.hpp"
 #include "heartbeat/placement/start_order.hpp"
 
 #include <fmt/format.h>
@@ -27,6 +28,18 @@ std::vector<MemberId> readers_of(const ClusterState& state, const Scheduler& sch
             readers.push_back(other.id);
     }
     return readers;
+}
+
+bool is_refuge(const ClusterState& state, const Scheduler& scheduler, const GuardedVm& vm,
+               MemberId other) {
+    using Kind = Finding::Kind;
+    for (const Kind lack : {Kind::storage_unreadable, Kind::no_uplink, Kind::uplink_doubtful}) {
+        if (scheduler.finding(other, vm, lack) != nullptr) return false;
+    }
+    return std::ranges::none_of(vms_of(state, other), [&](const GuardedVm* there) {
+        return lost_storage(scheduler, *there, other) != nullptr &&
+               !readers_of(state, scheduler, *there, report_age_max).empty();
+    });
 }
 
 bool is_destination_in_doubt(const Scheduler& scheduler, const GuardedVm& vm) {

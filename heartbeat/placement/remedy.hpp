@@ -18,6 +18,11 @@ const Finding* lost_storage(const Scheduler& scheduler, const GuardedVm& vm, Mem
 std::vector<MemberId> readers_of(const ClusterState& state, const Scheduler& scheduler,
                                  const GuardedVm& vm, Duration age_max = evidence_age_max);
 
+/// True if a VM without its uplink is better off on that node. One that has lost another storage
+/// will do while no node reads that storage, because it is not fenced then.
+bool is_refuge(const ClusterState& state, const Scheduler& scheduler, const GuardedVm& vm,
+               MemberId other);
+
 /// True if the VM's disks are late on its destination, which could not open them now.
 bool is_destination_in_doubt(const Scheduler& scheduler, const GuardedVm& vm);
 

@@ -29,6 +29,8 @@ std::optional<Kind> obstacle_of(Finding::Kind kind) {
         case Finding::Kind::storage_hung:
         case Finding::Kind::storage_unreadable:
         case Finding::Kind::no_uplink:
+        case Finding::Kind::uplink_doubtful:
+        case Finding::Kind::uplink_unproven:
         case Finding::Kind::storage_readable:
         case Finding::Kind::has_uplink:
         case Finding::Kind::unreachable:
@@ -37,6 +39,8 @@ std::optional<Kind> obstacle_of(Finding::Kind kind) {
         case Finding::Kind::ends_quorum:
         case Finding::Kind::ends_storage:
         case Finding::Kind::runs_unguarded:
+        case Finding::Kind::awaits_start_turn:
+        case Finding::Kind::has_job:
         case Finding::Kind::is_running:
         case Finding::Kind::is_healthy: break;
     }
@@ -325,7 +329,13 @@ bool Scheduler::is_sound_for(const GuardedVm& vm, MemberId member) const {
     const auto load = loads_.find(member);
     return load != loads_.end() && !load->second.has_lost_storage &&
            finding(member, vm, Finding::Kind::storage_unreadable) == nullptr &&
-           finding(member, vm, Finding::Kind::no_uplink) == nullptr;
+           finding(member, vm, Finding::Kind::no_uplink) == nullptr &&
+           finding(member, vm, Finding::Kind::uplink_doubtful) == nullptr;
+}
+
+bool Scheduler::is_proven_for(const GuardedVm& vm, MemberId member) const {
+    return is_sound_for(vm, member) &&
+           finding(member, vm, Finding::Kind::uplink_unproven) == nullptr;
 }
 
 bool Scheduler::would_lose_uplink(const GuardedVm& vm, MemberId member) const {

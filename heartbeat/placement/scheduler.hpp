@@ -102,8 +102,10 @@ class Scheduler {
     /// Why the VM cannot migrate live to that member; empty if no reason is known.
     std::string restart_reason(const GuardedVm& vm, MemberId to) const;
 
-    /// False if the VM's network has no uplink there, or if that host has lost a storage.
+    /// False if the VM's uplink is lost or in doubt there, or if that host has lost a storage.
     bool is_sound_for(const GuardedVm& vm, MemberId member) const;
+    /// The stricter test, for the move of a VM that is well where it is.
+    bool is_proven_for(const GuardedVm& vm, MemberId member) const;
     /// True if a network of the VM has no uplink there, and its owner does not lack that one.
     bool would_lose_uplink(const GuardedVm& vm, MemberId member) const;
     /// How many other VMs of its `--spread` group run there.

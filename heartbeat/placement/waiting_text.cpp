@@ -37,9 +37,9 @@ std::string why_drifted(const ClusterState& state, const GuardedVm& vm) {
     const AgreedMember* where = state.member(vm.drift.member);
     const std::string node = where == nullptr ? "its last node" : where->name;
     const std::string remedy = fmt::format(
-        "; `inquest vm start {} --from-agreed` starts it from the disks that were agreed on last, "
-        "and loses any newer data",
-        shell_word(vm.name));
+        "; `inquest vm start {}` starts it from the disks that were agreed on last, and loses any "
+        "newer data",
+        shell_name(vm.name, "", "--from-agreed"));
     if (vm.drift.what == VmDrift::What::changing)
         return fmt::format("{} was moving its disks ({}): see which ones are whole{}", node,
                            vm.drift.about, remedy);
@@ -53,9 +53,8 @@ std::string why_drifted(const ClusterState& state, const GuardedVm& vm) {
 std::string why_saved(const ClusterState& state, const GuardedVm& vm) {
     const AgreedMember* node = state.member(memory_node(state, vm));
     return fmt::format(
-        "waits for {}, which has its saved memory; `inquest vm move {} NODE --restart` gives that "
-        "up",
-        node == nullptr ? "its last node" : node->name, shell_word(vm.name));
+        "waits for {}, which has its saved memory; `inquest vm move {}` gives that up",
+        node == nullptr ? "its last node" : node->name, shell_name(vm.name, "NODE", "--restart"));
 }
 
 std::string why_after(const GuardedVm& vm, const GuardedVm& awaited) {
@@ -73,7 +72,7 @@ std::string why_after(const GuardedVm& vm, const GuardedVm& awaited) {
     return fmt::format("waits until {} {}, for at most {}{}", awaited.name, until,
                        text(order.after_timeout),
                        awaited.target_role == TargetRole::stopped
-                           ? "; `inquest vm start " + shell_word(awaited.name) + "` starts that"
+                           ? "; `inquest vm start " + shell_name(awaited.name) + "` starts that"
                            : "");
 }
 
@@ -99,7 +98,7 @@ std::string why_waiting(const ClusterState& state, const WaitingVm& waiting) {
         case VmBlocker::owner_not_fenced: return why_not_fenced(state, vm);
         case VmBlocker::given_up:
             return fmt::format("has failed more than {} times, and waits for `inquest vm start {}`",
-                               vm.settings.restarts.most, shell_word(vm.name));
+                               vm.settings.restarts.most, shell_name(vm.name));
         case VmBlocker::backing_off: return "has failed, and is restarted after a delay";
         case VmBlocker::drifted: return why_drifted(state, vm);
         case VmBlocker::saved_memory: return why_saved(state, vm);

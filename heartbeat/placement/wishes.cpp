@@ -155,7 +155,7 @@ class WishPlanner {
                                room.finding(from, vm, Finding::Kind::storage_hung) == nullptr;
         return runs && has_disks && move_budget(vm, cause, wall_) == MoveBudget::available &&
                may_return_to(vm, to) && room.fits(vm, to, Purpose::automatic) &&
-               room.is_sound_for(vm, to) && room.restart_reason(vm, to).empty() &&
+               room.is_proven_for(vm, to) && room.restart_reason(vm, to).empty() &&
                (cause == MoveCause::affinity ||
                 room.spread_conflicts(vm, to) <= room.spread_conflicts(vm, from));
     }

@@ -49,6 +49,10 @@ Duration promised_reset(const wire::WatchdogIsOpen& open, std::string_view mux_d
     return reset_within(rounds * open.timeout, open.reset_time, open.behind);
 }
 
+Duration feed_interval_of(const wire::WatchdogIsOpen& open) {
+    return open.kind == WatchdogKind::shared ? open.timeout / 4 : feed_interval(open.timeout);
+}
+
 Duration timeout_max(std::string_view identity, Duration reset_time) {
     return device_timeout(reset_within_max, reset_time) / rounds_of(identity);
 }

@@ -25,6 +25,10 @@ std::string why_unfit(std::string_view identity, std::uint32_t options,
 /// decides (board.hpp).
 Duration promised_reset(const wire::WatchdogIsOpen& open, std::string_view mux_driver);
 
+/// How often to feed it. watchdog-mux feeds its device only after a second in which no client has
+/// written, so it must not be fed every second.
+Duration feed_interval_of(const wire::WatchdogIsOpen& open);
+
 /// The longest timeout of this driver whose promise the ledger accepts.
 Duration timeout_max(std::string_view identity, Duration reset_time);
 

@@ -18,7 +18,7 @@ from rack import Rack  # noqa: E402
 
 #: Emulated machines need slower heartbeats. All other timings are those of `inquest setup`.
 TIMING = {"beat_interval": "250ms", "path_limit": "1500ms"}
-WATCHDOG_SECONDS = 4
+WATCHDOG_SECONDS = 11
 
 
 def forecast(rack: Rack, asked: str, victim: str) -> list[float | None]:

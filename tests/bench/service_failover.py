@@ -70,8 +70,8 @@ class Case:
 
 
 CASES = {
-    "storage-fails": Case("its storage fails", partial(lose_storage, signal.SIGKILL), 30.0),
-    "storage-hangs": Case("its storage hangs", partial(lose_storage, signal.SIGSTOP), 30.0),
+    "storage-fails": Case("its storage fails", partial(lose_storage, signal.SIGKILL), 70.0),
+    "storage-hangs": Case("its storage hangs", partial(lose_storage, signal.SIGSTOP), 70.0),
     "uplink": Case("its uplink is lost", lose_uplink, 12.0),
     "health": Case("its health check fails", fail_health_check, 70.0),
 }

@@ -47,6 +47,7 @@ SERVICE_STATE = ("placed_by_hand", "automatic_moves")
 RENEWED: dict[str, tuple[object, object]] = {
     "on_storage_loss": ("report", "recover"),
     "on_network_loss": ("report", "recover"),
+    "storage_timeout": ("20s", "1m"),
     "power_on": (False, True),
 }
 

@@ -43,6 +43,7 @@ POWER_OFF = Model("power_off.pml", "power_off.pml", "goal of power-off")
 WRONG_DEVICE = Model("wrong_device.pml", "wrong_device.pml", "goal of wrong-device")
 SUCCESSOR = Model("successor.pml", "successor.pml", "goal of successor")
 RECOVERY = Model("recovery.pml", "recovery.pml", "goal of recovery")
+WATCHDOG = Model("watchdog.pml", "watchdog.pml", "goal of watchdog")
 UNBEGUN = Model("unbegun.pml", "unbegun.pml", "goal of unbegun")
 SHARE = Model("share.pml", "share.pml", "goal of share")
 UNOWNED = Model("unowned.pml", "unowned.pml", "goal of unowned")
@@ -126,6 +127,18 @@ CONFIGURATIONS = (
         "one node recovers the quorum, while the owner has only lost its daemon",
         (),
         model=RECOVERY,
+    ),
+    Configuration(
+        "longer-timeout",
+        "the cluster lengthens the timeout of a watchdog that counts twice; a feed is in flight",
+        (),
+        model=WATCHDOG,
+    ),
+    Configuration(
+        "shrinking-timeout",
+        "not in use: the timeout shrinks with the lease, and a change is late or fails",
+        ("SHRINKS",),
+        model=WATCHDOG,
     ),
     Configuration(
         "unbegun",
@@ -375,8 +388,8 @@ DROPPED = (
             "voters", "DROP_WATCH_ON_COMMIT", ONE_GUEST),
     Dropped("watch-names", "a stopwatch names no condemnation, and outlives an acquittal",
             "acquittal", "DROP_WATCH_NAMES", ONE_GUEST),
-    Dropped("watch-anew", "a stopwatch counts on over a restart of unknown length",
-            "voters", "DROP_WATCH_ANEW", ONE_GUEST),
+    Dropped("watch-is-true", "a restarted daemon guesses when the stopwatch has started",
+            "voters", "DROP_WATCH_IS_TRUE", ONE_GUEST),
     Dropped("wait-whole", "the wait is one tick short",
             "voters", "DROP_WAIT_WHOLE", ONE_GUEST),
     Dropped("age-of-a-majority", "the coordinator's own last grant is enough",
@@ -465,6 +478,8 @@ DROPPED = (
             "grow", "DROP_SWITCH_ON_APPEND", ONE_GUEST),
     Dropped("grants-name-voters", "X counts all grants that name other voters than its own",
             "shrink", "DROP_GRANTS_NAME_VOTERS", "receipt_true"),
+    Dropped("other-set-is-named", "grants count for the other voters without naming them",
+            "shrink", "DROP_OTHER_SET_IS_NAMED", "receipt_true"),
     Dropped("bridge-in-both", "a voter of only one set bridges a change",
             "shrink", "DROP_BRIDGE_IN_BOTH", "receipt_true"),
     Dropped("voters-only", "X counts itself although it is no voter",
@@ -547,6 +562,18 @@ DROPPED = (
             "recovery", "DROP_RECOVERY_WAITS_LONGEST", ONE_GUEST),
     Dropped("recovery-holds-all", "only the known guests of X wait",
             "recovery", "DROP_RECOVERY_HOLDS_ALL", ONE_GUEST),
+    Dropped("rounds-in-promise", "the promise leaves out the driver's second round",
+            "longer-timeout", "DROP_ROUNDS_IN_PROMISE", "ends_in_time"),
+    Dropped("timeout-is-kept", "an open device gets the longer timeout at once",
+            "longer-timeout", "DROP_TIMEOUT_IS_KEPT", "ends_in_time"),
+    Dropped("promise-before-guest", "a new boot runs the guest under the former promise",
+            "longer-timeout", "DROP_PROMISE_BEFORE_GUEST", "ends_in_time"),
+    Dropped("change-in-flight", "only a feed may be late, not a change of the timeout",
+            "shrinking-timeout", "DROP_CHANGE_IN_FLIGHT", "ends_in_time"),
+    Dropped("assume-change-reported", "assumption: a driver hides a failed change",
+            "shrinking-timeout", "BREAK_CHANGE_IS_REPORTED", "ends_in_time"),
+    Dropped("assume-holder-shrinks", "assumption: a holder feeds the long timeout to the end",
+            "shrinking-timeout", "BREAK_HOLDER_SHRINKS", "ends_in_time"),
     Dropped("start-is-recorded", "only the running guard knows of its start",
             "unbegun", "DROP_START_IS_RECORDED", ONE_GUEST),
     Dropped("permit-is-a-beginning", "X releases a guest that may still migrate in",

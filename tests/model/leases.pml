@@ -17,7 +17,12 @@
 #ifdef DROP_GRANTS_NAME_VOTERS
 #define SAME(v) 1
 #else
-#define SAME(v) (names[v] == in_new[0] || names[v] == EITHER)
+#define SAME(v) ((names[v] & 1) == in_new[0] || (names[v] & EITHER))
+#endif
+#ifdef DROP_OTHER_SET_IS_NAMED
+#define OTHER(v) 1
+#else
+#define OTHER(v) ((names[v] & 1) != in_new[0])
 #endif
 
 /* While X grants to itself, X and one more voter of both sets block either: no set here has over four. */
@@ -28,7 +33,7 @@
 #define BRIDGES(v) (OLD_VOTERS & NEW_VOTERS & BIT(v))
 #endif
 #ifdef CHANGES_VOTERS
-#define NAMED(v) (GRANTS(0) && BRIDGES(0) && BRIDGES(v) -> EITHER : in_new[v])
+#define NAMED(v) (GRANTS(0) && BRIDGES(0) && BRIDGES(v) -> EITHER | in_new[v] : in_new[v])
 #else
 #define NAMED(v) in_new[v]
 #endif
@@ -47,6 +52,18 @@ inline count_grants() {
 	lease = (count_ >= 1);
 #else
 	lease = (count_ >= size_ - size_ / 2);
+#endif
+#ifdef CHANGES_VOTERS
+	/* So is one of the other voters, if each of its grants names those. */
+	mask_ = (in_new[0] -> OLD_VOTERS : NEW_VOTERS);
+	size_of(mask_);
+	count_ = 0;
+	i_ = 0;
+	do
+	:: i_ < NODES -> if :: grant[i_] && (mask_ & BIT(i_)) && OTHER(i_) -> count_++ :: else fi; i_++
+	:: else -> break
+	od;
+	lease = (lease || count_ >= size_ - size_ / 2);
 #endif
 	if :: lease -> unleased = 0 :: else fi
 }

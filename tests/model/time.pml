@@ -4,7 +4,7 @@ inline stopwatch_ticks() {
 	do
 	:: i_ < NODES ->
 		if
-		:: up[i_] && watch_of[i_] && watch[i_] < WAIT_MAX && NOW.owner != OWNER_Y -> watch[i_]++
+		:: watch_of[i_] && watch[i_] < WAIT_MAX && NOW.owner != OWNER_Y -> watch[i_]++
 		:: else
 		fi;
 #ifdef FROM_GRANT

@@ -34,10 +34,11 @@ proctype voter(byte v) {
 #elif defined(FROM_GRANT)
 		age[v] = 0;
 #endif
-#ifdef DROP_WATCH_ANEW
+		/* The next daemon continues the stopwatch. A reboot loses it, which only delays. */
+#ifdef DROP_WATCH_IS_TRUE
 		if :: watch_of[v] -> watch[v] = WAIT_MAX :: else fi
 #else
-		watch[v] = 0
+		skip
 #endif
 		}
 	:: d_step { v != 0 && !up[v] -> up[v] = 1 }

@@ -81,7 +81,7 @@ byte guest = RUNNING;
 bool aware = 1;         /* the daemon has adopted the guest that runs */
 bool released;          /* X has noted durably that its guest is gone for good */
 byte grant[NODES];      /* ticks for which this voter's grant still counts */
-byte names[NODES];      /* that grant counts among the old voters (0), the new ones (1), or EITHER */
+byte names[NODES];      /* that grant names the old voters (0) or the new ones (1); EITHER is added */
 bool stray[NODES];      /* a grant of an earlier session is still on its way */
 bool relaxed;           /* X counts its lease with the long terms */
 bool tightening;        /* X has asked for shorter terms, and so does not relax */

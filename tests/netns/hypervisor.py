@@ -131,7 +131,7 @@ def share_script(record: Record) -> str:
     # libvirt migrates a guest on FUSE only if the first mount there has a subtype that it knows.
     library = f"$stage{power.BIN_INSIDE}/inquest-fault-point.so"
     return f"""mkdir $stage/nas
-        LD_PRELOAD={library} {bindfs} -o subtype=quobyte $stage/nas
+        LD_PRELOAD={library} {bindfs} --multithreaded -o subtype=quobyte $stage/nas
         mount --move $stage/nas {SHARED_INSIDE}"""
 
 

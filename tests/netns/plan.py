@@ -54,9 +54,9 @@ class Watchdog:
 # A lab has no watchdog device. For a board's, its mux gets times that give the same promise.
 WATCHDOGS = {
     "slow": Watchdog(WATCHDOG_CLIENT, WATCHDOG_DEVICE),
-    "board": Watchdog(3.25, 1, 0.5),
+    "board": Watchdog(10.25, 1, 0.5),
     "board-short": Watchdog(2.25, 1, 0.5),
-    "itco": Watchdog(4, 4),
+    "itco": Watchdog(11, 11),
     "mux": Watchdog(60, 10),
 }
 

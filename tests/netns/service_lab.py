@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import contextlib
 import os
+from collections.abc import Iterator
 
 import hypervisor
 import proxmox
@@ -106,3 +108,15 @@ def fail_reads(lab: Lab, node: str, error: str) -> None:
 
 def mend_reads(lab: Lab, node: str) -> None:
     Point(lab, node, "bindfs", "EIO before nothing /").set()
+
+
+@contextlib.contextmanager
+def writes_held(lab: Lab, node: str) -> Iterator[None]:
+    """The shared folder still answers that node's reads. The lab needs Plan.nas."""
+    point = Point(lab, node, "bindfs", "hold before write /")
+    point.set()
+    try:
+        yield
+    finally:
+        if lab.record().nodes[node].init:
+            mend_reads(lab, node)

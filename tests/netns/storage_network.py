@@ -12,8 +12,11 @@ from laboratory import Lab
 from service_lab import set_recovery, switch
 from shell import run
 
-#: What `inquest setup` proposes, without the detours.
-RECOVERY = 'on_storage_loss = "recover"\non_network_loss = "recover"\npower_on = true'
+#: What `inquest setup` proposes, without the detours and with a shorter storage_timeout.
+RECOVERY = """on_storage_loss = "recover"
+storage_timeout = "20s"
+on_network_loss = "recover"
+power_on = true"""
 DETOURS = 'detour_over = ["lan-a", "lan-b"]'
 #: A detour outlasts its fault by 30 s.
 RETURN_BOUND = 120.0

@@ -26,8 +26,8 @@ from stage import on
 from tickers import Disk
 
 HOSTS = ["n2", "n3"]
-RECOVER = 'on_storage_loss = "recover"'
-TIMEOUT = 20  # the default storage_timeout
+TIMEOUT = 20
+RECOVER = f'on_storage_loss = "recover"\nstorage_timeout = "{TIMEOUT}s"'
 SAN_TIMEOUT = 40  # of a read that hangs on a device
 NFS_PORT = 2049
 NFS_LEASE = 90  # the default of Linux
@@ -100,7 +100,7 @@ def hang_on_n3(
     freed = min(scene.seconds_until(f"{guest} belongs to n2") for guest in disks)
     expect(off <= freed, "the VMs are freed after the power-off")
     said = explained(rack, "n1", "n3")
-    expect("it was fenced for its storage" in said, f"explain says why n3 is off: {said}")
+    expect("recovery.power_on is not set" in said, f"explain says why n3 is off: {said}")
     scene.report(
         f"condemned after {condemned:.0f} s, off after {off:.0f} s, "
         f"the guests write again after {took:.0f} s; forecast {expected:.0f} s"

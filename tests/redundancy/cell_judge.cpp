@@ -58,7 +58,7 @@ void CellJudge::judge_guests(const World& world, std::size_t host) {
         judge_gap(hypervisor.uplink_outage(), 3s, "uplink");
     else if (hypervisor.uplink_outage().has(world.now()))
         cost_ = std::max(cost_, CellCost::offline);
-    const Duration timeout = RecoveryPolicy{}.storage_timeout;
+    constexpr Duration timeout = 20s;
     if (world.ceph() == nullptr) return judge_gap(hypervisor.storage_outage(), timeout, "storage");
     // The guests have no disk on the other storages. The probes need time to find a small MTU.
     Moment& served = last_served_[host];

@@ -36,11 +36,17 @@ std::string twin_text(const TwinTable& table) {
         return fmt::format("  {:>9} s down, {:>6} reboots  {}\n",
                            loss.downtime / std::chrono::seconds(1), loss.reboots, label);
     };
+    std::string remedies =
+        "        VMs  down less  down longer  more reboots  seconds gained  cured  first remedy\n";
+    for (const auto& [remedy, one] : table.by_remedy)
+        remedies += fmt::format("  {:>9}  {:>9}  {:>11}  {:>12}  {:>14}  {:>5}  {}\n", one.vms,
+                                one.better, one.worse, one.more_reboots,
+                                one.gain / std::chrono::seconds(1), one.cured, word(remedy));
     return fmt::format(
                "twin: {} worlds; {} VMs were down for less time, {} for more; {} were unlucky\n",
                table.worlds, table.better, table.worse, table.unlucky) +
            row(table.with_remedies, "with recovery, health checks and wishes") +
-           row(table.without, "without them");
+           row(table.without, "without them") + remedies;
 }
 
 }  // namespace inquest::sim

@@ -27,7 +27,7 @@ def test_a_cell_fails_without_mending(binaries: Path, way: str) -> None:
     command = [binaries / "inquest-redundancy", "--without-mending", f"--only=active port: {way}"]
     done = subprocess.run(list(map(str, command)), capture_output=True, text=True, check=False)
     assert done.returncode == 1
-    assert "vm2 was restarted" in done.stderr
+    assert "n1 says of n2: fenced" in done.stderr
 
 
 @pytest.mark.sim

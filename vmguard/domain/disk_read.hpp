@@ -51,4 +51,7 @@ struct WriteCount {
 /// By ProbedDisk::target.
 using WriteCounts = std::map<std::string, WriteCount>;
 
+/// The queues of a guest that hold a request, each with a count that changes when it ends one.
+using BusyQueues = std::map<std::string, std::uint64_t>;
+
 }  // namespace inquest::domain

@@ -84,6 +84,7 @@ std::string host_of(const pugi::xml_node& host) {
 Disk disk_of(const pugi::xml_node& element) {
     Disk disk;
     disk.target = attribute(element.child("target"), "dev");
+    disk.bus = attribute(element.child("target"), "bus");
     disk.device = device_of(attribute(element, "device"));
     disk.is_readonly = static_cast<bool>(element.child("readonly"));
     disk.is_shareable = static_cast<bool>(element.child("shareable"));

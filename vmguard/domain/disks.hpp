@@ -43,6 +43,7 @@ struct Disk {
     enum class Device : std::uint8_t { disk, lun, cdrom, floppy };
 
     std::string target;  ///< vda
+    std::string bus;     ///< virtio, scsi, sata
     Device device = Device::disk;
     bool is_readonly = false;
     bool is_shareable = false;  ///< several domains may write to it at once
@@ -60,6 +61,11 @@ struct Disk {
     bool is_drive() const { return device == Device::cdrom || device == Device::floppy; }
     /// The guest writes to it: no medium, and not read-only.
     bool is_written() const { return !is_readonly && !is_drive(); }
+    /// The guest writes to it, or a virtio queue may wait for it.
+    bool may_hold_requests() const {
+        return is_written() ||
+               (source.kind != Source::Kind::none && (bus == "virtio" || bus == "scsi"));
+    }
     /// Its writes are known to pass the host's page cache.
     bool has_host_cache() const { return cache.starts_with("write") || cache == "unsafe"; }
 

@@ -116,11 +116,17 @@ domain::WriteCounts libvirt_write_counts(const Connection& connection, const VmU
         return {};
     domain::WriteCounts counts;
     for (const domain::Disk& disk : domain::disks_of(xml_of(guest.get(), 0))) {
-        if (!disk.is_written()) continue;
+        if (!disk.may_hold_requests()) continue;
         if (const auto count = write_count_of(guest.get(), disk.target))
             counts[disk.target] = *count;
     }
     return counts;
+}
+
+domain::BusyQueues libvirt_busy_queues(const Connection& connection, const VmUuid& uuid) {
+    const Domain guest = domain_of(connection, uuid);
+    if (!guest || has_job(guest.get())) return {};
+    return qemu::busy_queues(std::bind_front(ask_monitor, guest.get()));
 }
 
 GuestState libvirt_guest_state(const Connection& connection, const VmUuid& uuid) {

@@ -11,6 +11,7 @@ namespace inquest::vmguard {
 GuestState libvirt_guest_state(const Connection& connection, const VmUuid& uuid);
 /// Empty while QEMU owes another answer, since each waiting call holds a thread of libvirtd.
 domain::WriteCounts libvirt_write_counts(const Connection& connection, const VmUuid& uuid);
+domain::BusyQueues libvirt_busy_queues(const Connection& connection, const VmUuid& uuid);
 bool libvirt_drain_disks(const Connection& connection, const VmUuid& uuid);
 Screenshot libvirt_screenshot(const Connection& connection, const VmUuid& uuid,
                               const std::string& stem);

@@ -443,6 +443,16 @@ void LibvirtHypervisor::count_writes(const VmUuid& uuid,
         });
 }
 
+void LibvirtHypervisor::check_queues(const VmUuid& uuid,
+                                     std::function<void(const domain::BusyQueues&)> done) {
+    inspecting_.take(
+        [dispatcher = dispatcher_, uuid, done](const Connection& connection, const std::string&) {
+            const auto queues =
+                connection ? libvirt_busy_queues(connection, uuid) : domain::BusyQueues();
+            dispatcher->post([done, queues] { done(queues); });
+        });
+}
+
 void LibvirtHypervisor::take_screenshot(const VmUuid& uuid, const std::string& stem,
                                         std::function<void(const Screenshot&)> done) {
     screenshots_.take([dispatcher = dispatcher_, uuid, stem, done](const Connection& connection,

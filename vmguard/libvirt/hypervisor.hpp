@@ -53,6 +53,8 @@ class LibvirtHypervisor : public Hypervisor {
     void drain_disks(const VmUuid& uuid, std::function<void(bool)> done) override;
     void count_writes(const VmUuid& uuid,
                       std::function<void(const domain::WriteCounts&)> done) override;
+    void check_queues(const VmUuid& uuid,
+                      std::function<void(const domain::BusyQueues&)> done) override;
     void take_screenshot(const VmUuid& uuid, const std::string& stem,
                          std::function<void(const Screenshot&)> done) override;
     StorageJob connection_test(const wire::MigrationPeer& peer) const override;

@@ -26,6 +26,8 @@ constexpr Duration job_poll_interval = std::chrono::milliseconds(200);
 constexpr Duration abort_timeout = std::chrono::seconds(90);
 /// A guest that is still paused this long after an abort is stuck.
 constexpr Duration resume_timeout = std::chrono::seconds(2);
+/// An aborted job of a running guest that lasts this long no longer waits for its destination.
+constexpr Duration stuck_job_timeout = std::chrono::seconds(35);
 
 /// Marks only the live domain, so the mark ends with its QEMU.
 bool set_handover(virDomainPtr domain, const std::optional<Handover>& handover) {
@@ -47,15 +49,40 @@ bool is_paused_by_migration(virDomainPtr domain) {
            reason == VIR_DOMAIN_PAUSED_MIGRATION;
 }
 
+/// Returns QEMU's reply; empty if there is none. libvirt logs the domain as tainted by it.
+std::string tell_monitor(virDomainPtr domain, const char* command) {
+    char* reply = nullptr;
+    virDomainQemuMonitorCommand(domain, command, &reply, VIR_DOMAIN_QEMU_MONITOR_COMMAND_DEFAULT);
+    std::string text = reply == nullptr ? "" : reply;
+    std::free(reply);
+    return text;
+}
+
 /// QEMU 7.2 misses an abort that arrives just as it pauses for the switchover. Its migration thread
 /// then waits for ever in the state `cancelling`, with the guest paused. This command wakes the
-/// thread, and QEMU refuses it in any other state. libvirt logs the domain as tainted by it.
+/// thread, and QEMU refuses it in any other state.
 void wake_cancelled_migration(virDomainPtr domain) {
-    char* reply = nullptr;
-    virDomainQemuMonitorCommand(
-        domain, R"({"execute":"migrate-continue","arguments":{"state":"cancelling"}})", &reply,
-        VIR_DOMAIN_QEMU_MONITOR_COMMAND_DEFAULT);
-    std::free(reply);
+    tell_monitor(domain, R"({"execute":"migrate-continue","arguments":{"state":"cancelling"}})");
+}
+
+/// An abort at the switchover can resume the guest before libvirt 9.0 has looked for its pause.
+/// libvirt then waits for ever for QEMU's STOP event (qemuMigrationSrcRun). This sends one, and
+/// libvirt ends its job and resumes the guest. If it was waiting for something else, this does.
+/// False: QEMU is not in that state, or does not answer.
+bool wake_stuck_job(virDomainPtr domain) {
+    const auto qemu_is = [&](const char* query, const std::string& status) {
+        return tell_monitor(domain, query).find(R"("status":")" + status + '"') != status.npos;
+    };
+    constexpr const char* migration = R"({"execute":"query-migrate"})";
+    constexpr const char* guest = R"({"execute":"query-status"})";
+    if (!qemu_is(migration, "cancelled") || !qemu_is(guest, "running")) return false;
+    tell_monitor(domain, R"({"execute":"stop"})");
+    for (const Instant end = after(read_clocks().now, resume_timeout); read_clocks().now < end;) {
+        std::this_thread::sleep_for(job_poll_interval);
+        if (qemu_is(guest, "running")) return true;
+    }
+    if (qemu_is(migration, "cancelled")) tell_monitor(domain, R"({"execute":"cont"})");
+    return true;
 }
 
 ActionResult failed_move(const ActionRequest& request, std::string why,
@@ -257,6 +284,7 @@ ActionResult libvirt_abort_move(const Connection& connection, const ActionReques
     const Instant end = after(read_clocks().now, abort_timeout);
     bool is_inherited = false;
     Instant wake_due = after(read_clocks().now, resume_timeout);
+    Instant stuck_at = after(read_clocks().now, stuck_job_timeout);
     for (; read_clocks().now < end; std::this_thread::sleep_for(job_poll_interval)) {
         const bool is_own = migrations.started_vms().contains(request.uuid);
         // The guard has requested a new move since.
@@ -270,6 +298,7 @@ ActionResult libvirt_abort_move(const Connection& connection, const ActionReques
             const bool is_stuck = is_paused && read_clocks().now >= wake_due;
             if (is_stuck) wake_cancelled_migration(domain.get());
             if (is_stuck || !is_paused) wake_due = after(read_clocks().now, resume_timeout);
+            if (read_clocks().now >= stuck_at && wake_stuck_job(domain.get())) stuck_at = never;
         } else if (!is_own) {
             if (is_inherited) set_handover(domain.get(), std::nullopt);
             return {request.action, request.uuid};

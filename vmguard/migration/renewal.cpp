@@ -1,5 +1,6 @@
 #include "vmguard/migration/renewal.hpp"
 
+#include "heartbeat/base/files/failed_step.hpp"
 #include "heartbeat/base/service/failure.hpp"
 #include "heartbeat/base/service/instance_lock.hpp"
 #include "heartbeat/base/service/log_line.hpp"
@@ -16,7 +17,6 @@
 #include <exception>
 #include <set>
 #include <thread>
-#include <utility>
 
 namespace inquest::vmguard::migration {
 namespace {
@@ -86,15 +86,14 @@ void keep_renewing(const std::filesystem::path& etc, const std::filesystem::path
     lock.empty_on_stop_signals();
     Credentials loaded;
     PortFilter filter;
-    std::string logged;
+    files::FailedStep renewal(run, program_name, "cannot renew the certificate for migrations");
     while (config::has_managed_tls(etc)) {
         try {
             filter.follow(read_host(etc));
             renew(etc, loaded);
-            logged.clear();
+            renewal.succeed();
         } catch (const std::exception& failure) {
-            if (std::exchange(logged, failure.what()) != failure.what())
-                service::log_warning(program_name, logged);
+            if (renewal.fail(failure.what())) service::log_warning(program_name, failure.what());
         }
         ::sd_notify(0, "READY=1\nWATCHDOG=1");
         std::this_thread::sleep_for(renewal_interval);

@@ -260,6 +260,13 @@ class ProxmoxHypervisor final : public vmguard::Hypervisor {
             "writes " + id, [id](Context&) { return write_counts(id); }, done);
     }
 
+    void check_queues(const VmUuid& uuid,
+                      std::function<void(const domain::BusyQueues&)> done) override {
+        const std::string id = id_of(uuid);
+        run(
+            "writes " + id, [id](Context&) { return busy_queues(id); }, done);
+    }
+
     void take_screenshot(const VmUuid& uuid, const std::string& stem,
                          std::function<void(const vmguard::Screenshot&)> done) override {
         const std::string id = id_of(uuid);

@@ -195,10 +195,19 @@ std::optional<std::uint64_t> disk_requests(const std::string& id) {
 }
 
 domain::WriteCounts write_counts(const std::string& id) {
-    return execute(id, "query-blockstats", std::chrono::seconds(1))
-        .value_or(QmpMessage())
-        .write_counts;
+    auto counts = execute(id, "query-blockstats", std::chrono::seconds(1))
+                      .value_or(QmpMessage())
+                      .write_counts;
+    // Firmware, and a CD on an emulated controller, say nothing about the guest's disks or queues.
+    std::erase_if(counts, [](const auto& drive) {
+        const std::string& name = drive.first;
+        if (name.starts_with("ide") || name.starts_with("sata")) return drive.second.writes == 0;
+        return !name.starts_with("scsi") && !name.starts_with("virtio");
+    });
+    return counts;
 }
+
+domain::BusyQueues busy_queues(const std::string& id) { return qemu::busy_queues(monitor_of(id)); }
 
 bool awaits_disk(const std::string& id) {
     return qemu::awaits_disk(monitor_of(id),

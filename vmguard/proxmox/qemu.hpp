@@ -59,6 +59,7 @@ vmguard::DiskErrors disk_errors(const std::string& id, Duration patience);
 std::optional<std::uint64_t> disk_requests(const std::string& id);
 /// Empty if no QEMU answers, as for a container.
 domain::WriteCounts write_counts(const std::string& id);
+domain::BusyQueues busy_queues(const std::string& id);
 /// As GuestState::awaits_disk.
 bool awaits_disk(const std::string& id);
 /// As GuestState::hides_requests.

@@ -130,6 +130,8 @@ std::optional<Error> load_assertions() {
 
 void remove_assertion(const std::string& id) {
     remove_container_assertion(id);
+    // A new guest waits until the last assertion is gone. After a failure the next listing reloads.
+    load_assertions();
     remove_drop_in(assertion_file(id));
 }
 

@@ -10,7 +10,9 @@
 #include "vmguard/proxmox/task.hpp"
 
 #include <algorithm>
+#include <optional>
 #include <thread>
+#include <utility>
 
 namespace inquest::proxmox {
 namespace {
@@ -30,43 +32,62 @@ bool is_surely_destroyed(const Context& context, const Survey& cluster, const st
     return (guest.node.empty() || !is_in_flux) && is_destroyed(context, cluster, id);
 }
 
-/// Changes with the goals of all guarded guests. While one of `filed` is unowned, it also changes
-/// with the file of any guest: .vmlist begins with a version that counts their changes.
-Keys poll_guests(const Context& context, const std::set<std::string>& filed) {
-    Keys seen;
+bool has_unowned_guest(const wire::DesiredState& desired) {
+    return std::ranges::count(desired.vms, wire::VmGoal::unowned, &wire::DesiredVm::goal) > 0;
+}
+
+/// Changes with the goals of all guarded guests. While one is unowned, it also changes with the
+/// file of any guest: .vmlist begins with a version that counts their changes.
+std::string poll_guests(const Context& context) {
+    std::string seen;
     const auto desired = context.desired();
     if (!desired) return seen;
-    bool may_be_removed = false;
-    for (const wire::DesiredVm& vm : desired->vms) {
-        seen[vm.name] = std::to_string(static_cast<int>(vm.goal));
-        if (vm.goal == wire::VmGoal::unowned && filed.contains(vm.name)) may_be_removed = true;
-    }
-    if (may_be_removed) seen[".vmlist"] = files::read_start("/etc/pve/.vmlist").value_or("");
+    for (const wire::DesiredVm& vm : desired->vms) seen += static_cast<char>(vm.goal);
+    if (has_unowned_guest(*desired)) seen += files::read_start("/etc/pve/.vmlist").value_or("");
     return seen;
 }
 
-/// Holds `lock` until the assertion is gone, but no longer than qm waits for it.
-void unguard_under(Descriptor lock, const Context& context, const std::string& id) {
-    const Instant end = boot_now() + removal_hold_max;
+/// A new guest has no hook in which its start could wait, so it waits for the lock of its kind.
+class NewGuestHold {
+ public:
+    NewGuestHold() = default;
+    explicit NewGuestHold(const std::string& id)
+        : vm_(lock_guest(vm_kind, id, saving_takes)),
+          container_(has_container_assertion(id) ? lock_guest(container_kind, id, saving_takes)
+                                                 : Descriptor()) {}
+
+    /// Returns when the assertion is gone, or before Proxmox VE would give up on the lock.
+    void end_with_assertion(const std::string& id) {
+        const Instant end = boot_now() + removal_hold_max;
+        while (vm_.is_open() && boot_now() < end && asserted_ids().contains(id))
+            std::this_thread::sleep_for(removal_poll_pause);
+        *this = {};
+    }
+
+ private:
+    Descriptor vm_;
+    Descriptor container_;
+};
+
+void unguard_under(NewGuestHold hold, const Context& context, const std::string& id) {
     remember_removal(context, id);
     Task task({"inquest", "vm", "unguard", id, "--timeout", "10s"});
-    while (lock.is_open() && boot_now() < end && asserted_ids().contains(id))
-        std::this_thread::sleep_for(removal_poll_pause);
-    lock = Descriptor();
+    hold.end_with_assertion(id);
     const auto error = task.finish();
     context.log("vm=" + id + " destroyed=yes unguard=" +
                 (error ? "failed why=\"" + error->message + "\"" : "done"));
 }
 
-/// A new VM has no hook in which its start could wait, so it waits for qm's lock.
-void confirm_removal(Context& context, const Guest& guest, const std::string& id) {
+/// Takes the hold, and reads /etc/pve again. Nothing: the guest may not be removed after all.
+std::optional<NewGuestHold> confirm_removal(Context& context, const Guest& guest,
+                                            const std::string& id) {
     // The guard's own `qm set` needs that lock to take its keys from a template.
     const bool may_hold = context.has_lease() && !is_on(guest.settings, "template");
-    Descriptor lock = may_hold ? lock_vm(id, saving_takes) : Descriptor();
+    NewGuestHold hold = may_hold ? NewGuestHold(id) : NewGuestHold();
     std::this_thread::sleep_for(saving_takes);
     const Surveyed cluster = context.read();
-    if (cluster && is_surely_destroyed(context, *cluster, id))
-        unguard_under(std::move(lock), context, id);
+    if (!cluster || !is_surely_destroyed(context, *cluster, id)) return std::nullopt;
+    return hold;
 }
 
 }  // namespace
@@ -80,7 +101,7 @@ bool is_destroyed(const Context& context, const Survey& cluster, const std::stri
 }
 
 void unguard_destroyed(const Context& context, const std::string& id) {
-    unguard_under(Descriptor(), context, id);
+    unguard_under({}, context, id);
 }
 
 void RemovalWatch::look(Context& context, Instant asked) {
@@ -90,12 +111,14 @@ void RemovalWatch::look(Context& context, Instant asked) {
     const auto runs = [&](const std::string& id) {
         return runtime_of(view.cluster.guest(id)).has_process(id);
     };
-    if (std::ranges::all_of(filed_here_, runs)) return;
-    Keys judged;
+    const auto desired = context.desired();
+    if (!desired || (std::ranges::all_of(filed_here_, runs) && !has_unowned_guest(*desired)))
+        return;
+    std::string judged;
     const Instant end = boot_now() + removal_watch_max;
-    while (!filed_here_.empty() && boot_now() < end) {
+    while (boot_now() < end) {
         std::this_thread::sleep_for(removal_poll_pause);
-        Keys seen = poll_guests(context, filed_here_);
+        std::string seen = poll_guests(context);
         if (seen == judged) continue;
         judged = std::move(seen);
         const Surveyed cluster = context.read();
@@ -114,9 +137,18 @@ void RemovalWatch::judge(Context& context, const Survey& cluster) {
             filed.insert(vm.name);
     }
     filed_here_ = filed;
-    for (const std::string& id : filed) {
-        if (is_surely_destroyed(context, cluster, id))
-            confirm_removal(context, cluster.guest(id), id);
+    const std::set<std::string> held = std::exchange(removed_, {});
+    for (const wire::DesiredVm& vm : desired->vms) {
+        const std::string& id = vm.name;
+        if (!is_surely_destroyed(context, cluster, id)) continue;
+        removed_.insert(id);
+        if (held.contains(id) && !filed.contains(id)) continue;
+        std::optional<NewGuestHold> hold = confirm_removal(context, cluster.guest(id), id);
+        if (!hold) continue;
+        if (filed.contains(id))
+            unguard_under(std::move(*hold), context, id);
+        else
+            hold->end_with_assertion(id);
     }
 }
 

@@ -163,8 +163,6 @@ std::optional<Error> unmark(Context& context, const std::string& id) {
         if (why) return why;
     }
     remove_assertion(id);
-    // After a failure the next listing reloads systemd.
-    load_assertions();
     const bool has_files = guest.node == cluster->self || guest.node.empty();
     if (has_files) {
         std::filesystem::remove(dead_lock_file(id), ignored);

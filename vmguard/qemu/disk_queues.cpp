@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <optional>
-#include <utility>
 #include <vector>
 
 namespace inquest::qemu {
@@ -39,10 +38,10 @@ std::vector<json> disk_queues(const Monitor& monitor) {
 }
 
 /// The count of the requests that the queue has ended. Nothing: it holds none.
-std::optional<int> progress_of(const Monitor& monitor, const json& queue) {
+std::optional<std::uint64_t> progress_of(const Monitor& monitor, const json& queue) {
     const json status = ask(monitor, "x-query-virtio-queue-status", queue);
     if (status.at("inuse") == 0) return std::nullopt;
-    return status.at("used-idx").get<int>();
+    return status.at("used-idx").get<std::uint64_t>();
 }
 
 /// `device`: an id or a QOM path. A guest writes to no CD, and QEMU itself waits for its flash.
@@ -60,14 +59,22 @@ bool is_emulated_disk(const Monitor& monitor, const std::string& device) {
 
 }  // namespace
 
-bool awaits_disk(const Monitor& monitor, const std::function<void()>& pause) try {
-    std::vector<std::pair<json, int>> busy;
+std::map<std::string, std::uint64_t> busy_queues(const Monitor& monitor) try {
+    std::map<std::string, std::uint64_t> busy;
     for (const json& queue : disk_queues(monitor)) {
-        if (const auto ended = progress_of(monitor, queue)) busy.emplace_back(queue, *ended);
+        if (const auto ended = progress_of(monitor, queue)) busy[queue.dump()] = *ended;
     }
+    return busy;
+} catch (const json::exception&) {
+    return {};
+}
+
+bool awaits_disk(const Monitor& monitor, const std::function<void()>& pause) try {
+    const auto busy = busy_queues(monitor);
     if (!busy.empty()) pause();
-    return std::ranges::any_of(
-        busy, [&](const auto& one) { return progress_of(monitor, one.first) == one.second; });
+    return std::ranges::any_of(busy, [&](const auto& one) {
+        return progress_of(monitor, json::parse(one.first)) == one.second;
+    });
 } catch (const json::exception&) {
     return false;
 }

@@ -2,7 +2,9 @@
 // ended. From QEMU 7.2 on, the queues of virtio devices show the open ones (qapi/virtio.json).
 #pragma once
 
+#include <cstdint>
 #include <functional>
+#include <map>
 #include <string>
 
 namespace inquest::qemu {
@@ -10,6 +12,10 @@ namespace inquest::qemu {
 /// Runs a command whose arguments are a JSON object. Returns QEMU's whole reply, or "" without one.
 using Monitor =
     std::function<std::string(const std::string& command, const std::string& arguments)>;
+
+/// The queues of virtio disks and SCSI controllers that hold a request, each with the count of the
+/// requests that it has ended. Empty if QEMU does not say.
+std::map<std::string, std::uint64_t> busy_queues(const Monitor& monitor);
 
 /// True if a queue of a virtio disk or SCSI controller holds a request, and ends none during
 /// `pause`. Calls `pause` at most once.

@@ -165,8 +165,10 @@ Decision by_ownership(const LocalVm& vm, const HostContext& host, const VmContex
 
 /// Outside a migration, a halted guest has yet to begin. Its start may have outlived a guard.
 void mark_starting_if_halted(Decision& decision, const LocalVm& vm) {
+    const bool may_be_own_start =
+        !vm.desired || (vm.in<phase::Running>() && vm.is_recorded(RecordedState::started));
     if (decision.state == State::running && vm.is_active() && vm.actual->is_halted &&
-        !vm.actual->migration && vm.in<phase::Running>() && vm.is_recorded(RecordedState::started))
+        !vm.actual->migration && may_be_own_start)
         decision.state = State::starting;
 }
 
@@ -193,6 +195,12 @@ void mark_unknown_if_stale(Decision& decision, const LocalVm& vm, const HostCont
                  : fmt::format("the hypervisor has not finished its call to {} it", word(*overdue));
 }
 
+void mark_by_hypervisor(Decision& decision, const LocalVm& vm, const HostContext& host) {
+    mark_unknown_if_silent(decision, vm);
+    mark_starting_if_halted(decision, vm);
+    mark_unknown_if_stale(decision, vm, host);
+}
+
 }  // namespace
 }  // namespace rule
 
@@ -207,9 +215,12 @@ std::optional<Instant> evicted_since(const LocalVm& vm, const HostContext& host)
 }
 
 Decision decide(const LocalVm& vm, const HostContext& host, const VmContext& context) {
-    if (!vm.desired)
-        return rule::no_action(vm,
-                               "it is marked as guarded, but this node's ledger does not list it");
+    if (!vm.desired) {
+        Decision unlisted =
+            rule::no_action(vm, "it is marked as guarded, but this node's ledger does not list it");
+        rule::mark_by_hypervisor(unlisted, vm, host);
+        return unlisted;
+    }
     Decision decision = rule::by_ownership(vm, host, context);
     if (decision.record && host.write_error) {
         decision.why = host.write_error->message;
@@ -221,9 +232,7 @@ Decision decide(const LocalVm& vm, const HostContext& host, const VmContext& con
     const bool needs_protection =
         vm.actual && (!vm.actual->marked || vm.actual->autostart || has_old_memory);
     if (needs_protection && !decision.action && !decision.event) decision.action = VmAction::mark;
-    rule::mark_unknown_if_silent(decision, vm);
-    rule::mark_starting_if_halted(decision, vm);
-    rule::mark_unknown_if_stale(decision, vm, host);
+    rule::mark_by_hypervisor(decision, vm, host);
     return decision;
 }
 

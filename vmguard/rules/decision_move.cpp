@@ -2,6 +2,7 @@
 // only if the request allows that, and the destination has just reported that it is ready. After
 // any other failure the VM keeps running here.
 #include "heartbeat/core/settings/duration_text.hpp"
+#include "heartbeat/core/settings/patience.hpp"
 #include "vmguard/rules/decision_parts.hpp"
 
 #include <fmt/format.h>
@@ -23,8 +24,6 @@ constexpr Duration retry_report_delay = std::chrono::seconds(4);
 constexpr Duration restart_report_delay = std::chrono::milliseconds(500);
 /// A restart needs a report of the destination that is no older.
 constexpr Duration restart_report_age_max = std::chrono::milliseconds(2500);
-/// A migration is aborted when its destination has sent no report for this long.
-constexpr Duration destination_lost_after = std::chrono::seconds(8);
 /// The switchover pause normally takes under a second. After this time the VM shows as paused.
 constexpr Duration switchover_time_max = std::chrono::seconds(3);
 /// A guest with nothing to flush can migrate from a lost storage. It gets this long for that.
@@ -82,6 +81,12 @@ bool may_be_switching_over(const LocalVm& vm) {
     return vm.actual->run_state == RunState::paused && !(vm.record && vm.record->is_paused);
 }
 
+/// QEMU 7.2 crashes on an abort while its switchover waits for a disk. But the back end that shares
+/// a VM sends none to a silent QEMU: it shuts the stream down (proxmox::cancel_migration).
+bool may_abort_without_disks(const LocalVm& vm) {
+    return !may_be_switching_over(vm) || (vm.is_shared() && vm.is_active() && vm.actual->is_silent);
+}
+
 std::optional<MoveError> reason_to_abort(const LocalVm& vm, const phase::Migrating& migrating,
                                          const HostContext& host) {
     const wire::DesiredVm& desired = *vm.desired;
@@ -98,13 +103,14 @@ std::optional<MoveError> reason_to_abort(const LocalVm& vm, const phase::Migrati
         return MoveError{Cause::error, desired.to_node + " " + desired.move.obstacle};
     if (vm.must_stop && !may_be_switching_over(vm))
         return MoveError{Cause::cancelled, "it has to shut down"};
-    // QEMU 7.2 crashes on an abort while its switchover waits for a disk.
+    if (vm.actual && vm.actual->run_state == RunState::crashed && !may_be_switching_over(vm))
+        return MoveError{Cause::cancelled, "its guest has crashed"};
     if (vm.disk_fault && vm.disk_fault->state != wire::DiskFault::State::doubtful &&
-        host.now >= after(migrating.began, diskless_migration_max) && !may_be_switching_over(vm))
+        host.now >= after(migrating.began, diskless_migration_max) && may_abort_without_disks(vm))
         return MoveError{Cause::cancelled, "its node has lost " + vm.disk_fault->storage};
     // Only inquestd reports on the destination, so its absence aborts nothing.
     if (desired.move.destination == Destination::silent &&
-        desired.move.report_age >= destination_lost_after)
+        desired.move.report_age >= move_patience(host.condemn_after))
         return MoveError{Cause::cancelled,
                          desired.to_node + " stopped answering during the migration"};
     return std::nullopt;
@@ -172,7 +178,8 @@ Decision confirm_cancel(const LocalVm& vm, const HostContext& host) {
 }
 
 Duration destination_timeout(const wire::DesiredVm& desired, const HostContext& host) {
-    if (!host.shutdown_began) return destination_report_timeout;
+    if (!host.shutdown_began)
+        return std::max(destination_report_timeout, move_patience(host.condemn_after));
     const auto is_destination = [&](const auto& peer) { return peer.node == desired.to_node; };
     return std::ranges::any_of(host.ready_peers, is_destination) ? evacuation_timeout_max
                                                                  : evacuation_timeout;
@@ -282,12 +289,20 @@ Decision after_failure(const LocalVm& vm, const phase::MoveFailed& failed,
     if (parameters.request.is_live_only || failed.error.cause == Cause::cancelled ||
         parameters.must_abort)
         return give_up(vm, host, failed.error);
-    const Duration delay =
-        failed.tries < migration_tries ? retry_report_delay : restart_report_delay;
+    // A destination that was cut off keeps its incomplete copy until this move has ended.
+    const MoveError broken{Cause::cancelled, failed.error.why};
+    if (host.shutdown_began && parameters.destination == Destination::silent &&
+        is_owed_second_try(vm, host, broken))
+        return give_up(vm, host, broken);
+    // The last destination may have a fault that passes, or that it has yet to notice.
+    const bool is_last_hope = has_evacuation_time(vm, host) && !has_next_destination(vm, host) &&
+                              host.now < after(vm.desired_since, evacuation_timeout_max);
+    const bool tries_again = failed.tries < migration_tries || is_last_hope;
+    const Duration delay = tries_again ? retry_report_delay : restart_report_delay;
     if (auto waits =
             await_destination(vm, host, failed.when, after(failed.when, delay), failed.error.why))
         return *waits;
-    if (failed.tries < migration_tries) return migrate(vm, host);
+    if (tries_again) return migrate(vm, host);
     return has_next_destination(vm, host) ? give_up(vm, host, failed.error)
                                           : restart(vm, host, failed.when, failed.error);
 }
@@ -301,13 +316,10 @@ Decision leave_failed_storage(const LocalVm& vm, const HostContext& host) {
     };
     if (vm.in<phase::PoweringOff>()) return cut_power();
     if (const auto* failed = vm.in<phase::MoveFailed>()) return report(vm, host, failed->error);
-    if (vm.disk_fault && vm.disk_fault->state == wire::DiskFault::State::doubtful &&
-        !vm.desired->move.request.is_cancelled)
+    if (!vm.disk_fault) return give_up(vm, host, {Cause::cancelled, "its storage answers again"});
+    // If the storage hangs for good, a fence completes the recovery.
+    if (vm.disk_fault->state != wire::DiskFault::State::failed)
         return no_action(vm, "it waits until each of its disks has answered");
-    if (!vm.disk_fault || vm.disk_fault->state != wire::DiskFault::State::failed)
-        return give_up(vm, host,
-                       {Cause::cancelled, vm.disk_fault ? "its storage does not answer"
-                                                        : "its storage answers again"});
     if (!vm.blockers.release.empty()) return no_action(vm, vm.blockers.release);
     if (auto waits =
             await_destination(vm, host, vm.desired_since, host.now - restart_report_age_max, ""))

@@ -31,6 +31,8 @@ Decision pause_if_cut_off(Decision decision, const LocalVm& vm, const HostContex
 // decision_stop.cpp
 /// `move_error`: why the VM restarts in place of a migration.
 Decision stop(const LocalVm& vm, const HostContext& host, const std::string& move_error = "");
+/// For a QEMU that is kept for a backup, and whose guest is to stay off.
+Decision await_backup();
 /// Ends the ownership for good. Pre: the VM has no process.
 Decision release(const LocalVm& vm);
 /// The veto against a VM that migrated outside the cluster; nothing: it did not, or the veto is

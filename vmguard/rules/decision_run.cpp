@@ -192,10 +192,11 @@ Decision with_health_remedy(Decision decision, HealthRemedy remedy) {
 
 /// The end of its QEMU would fail the backup. The hypervisor ends it afterwards, unless it runs.
 Decision spare_backup(const LocalVm& vm) {
-    if (vm.desired->stays_off && is_expected_to_run(vm.phase))
-        return {.state = State::stopping, .why = "its guest is off, and its backup goes on"};
+    const bool has_failed = vm.actual->fault != ListedVm::Fault::none;
+    if (vm.desired->stays_off && !has_failed && is_expected_to_run(vm.phase)) return await_backup();
     return {.state = State::starting,
-            .why = "its guest has powered off during a backup",
+            .why = has_failed ? "its guest has crashed during a backup"
+                              : "its guest has powered off during a backup",
             .action = VmAction::resume};
 }
 

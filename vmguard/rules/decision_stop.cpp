@@ -48,6 +48,12 @@ bool may_be_resumed(const LocalVm& vm, const HostContext& host) {
             vm.actual->run_state == RunState::suspended);
 }
 
+/// Only the VM's release waits for the backup. A host that goes down has no time for it.
+bool may_finish_backup(const LocalVm& vm, const HostContext& host) {
+    return vm.actual->is_kept_for_backup && vm.desired->may_finish_backup && !vm.must_stop &&
+           !host.shutdown_began && !host.condemned && !host.has_lost_lease();
+}
+
 Decision shut_down(const LocalVm& vm, const HostContext& host, const std::string& move_error) {
     const auto* known = vm.in<phase::ShuttingDown>();
     const phase::ShuttingDown down =
@@ -57,7 +63,10 @@ Decision shut_down(const LocalVm& vm, const HostContext& host, const std::string
     const Duration timeout = shutdown_timeout(vm, host);
     const Instant ends = after(down.began, timeout);
     if (vm.in<phase::PoweringOff>()) return power_off("its power is being cut");
-    if (host.now >= ends)
+    // A backup may have kept the QEMU of a guest that has obeyed.
+    const bool has_obeyed =
+        vm.actual->run_state == RunState::crashed && vm.actual->end == ListedVm::End::shut_down;
+    if (host.now >= ends && !has_obeyed)
         return power_off("it did not shut down in time", power_off_text(down, timeout));
     const bool runs = vm.actual->run_state == RunState::running;
     if (!runs && !may_be_resumed(vm, host))
@@ -98,6 +107,10 @@ Decision release(const LocalVm& vm) {
     return {.state = State::stopping, .why = "it is off, which is being recorded", .record = ended};
 }
 
+Decision await_backup() {
+    return {.state = State::stopping, .why = "its guest is off, and its backup goes on"};
+}
+
 Decision stop(const LocalVm& vm, const HostContext& host, const std::string& move_error) {
     const bool keeps = vm.desired->when_isolated == wire::WhenIsolated::keep_running;
     if (host.has_lost_lease() && !keeps && (vm.is_active() || vm.pending.has(VmAction::start)))
@@ -108,6 +121,7 @@ Decision stop(const LocalVm& vm, const HostContext& host, const std::string& mov
         return keep_running(vm, host);
     if (vm.is_active() && host.now < vm.turn.ends() && is_expected_to_run(vm.phase))
         return no_action(vm, "its shutdown waits for the guests that start after it");
+    if (vm.is_active() && may_finish_backup(vm, host)) return await_backup();
     if (vm.is_active()) return shut_down(vm, host, move_error);
     if (vm.might_be_active()) return not_listed_yet(vm, host);
     return release(vm);

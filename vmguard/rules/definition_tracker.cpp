@@ -331,8 +331,9 @@ void DefinitionTracker::keep_note(LocalVm& vm, const Step& step) {
     if (!update.text.empty()) update.definitions.push_back(current(vm));
     if (const NoteUpdate* due = note_.want(std::move(update), step.now))
         step.tasks.notes.push_back(*due);
-    const bool is_untold =
-        !look_.moved.empty() && vm.desired->drift == Drift::none && !note_.is_written();
+    // No other node starts the VM while the cluster is disarmed.
+    const bool is_untold = step.desired.lease.is_enforced && !look_.moved.empty() &&
+                           vm.desired->drift == Drift::none && !note_.is_written();
     untold_since_ = is_untold ? untold_since_.value_or(step.now) : std::optional<Instant>();
     vm.blockers.has_unknown_writes =
         untold_since_ && step.now >= after(*untold_since_, recording_patience);

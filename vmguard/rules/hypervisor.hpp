@@ -113,8 +113,8 @@ struct ListedVm {
     bool is_storage_full = false;             ///< a disk of `storage` has no space left
     bool has_job = false;                     ///< a backup, a snapshot or the like is under way
     bool is_backup = false;  ///< its QEMU serves the backup of a stopped VM; no guest has begun
-    /// With `crashed`: its guest has powered off, and a backup still reads from its QEMU. `resume`
-    /// boots the guest in that QEMU.
+    /// With `crashed`: its guest has powered off or has a `fault`, and a backup still reads from
+    /// its QEMU. `resume` boots the guest in that QEMU.
     bool is_kept_for_backup = false;
 
     friend bool operator==(const ListedVm&, const ListedVm&) = default;
@@ -374,6 +374,11 @@ class Hypervisor {
     /// The counts are empty if the hypervisor cannot tell.
     virtual void count_writes(const VmUuid& /*uuid*/,
                               std::function<void(const domain::WriteCounts&)> done) {
+        done({});
+    }
+    /// Passes no queue if the hypervisor cannot tell.
+    virtual void check_queues(const VmUuid& /*uuid*/,
+                              std::function<void(const domain::BusyQueues&)> done) {
         done({});
     }
     /// `stem`: the path of the file without its extension.

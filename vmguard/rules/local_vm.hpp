@@ -127,6 +127,7 @@ struct LocalVm {
     StorageErrors storage;
     std::optional<wire::DiskFault> disk_fault;  ///< by the storage probes
     Instant disks_were_sound;                   ///< the last step without one
+    bool is_pool_full = false;                  ///< Ceph holds its writes on every node
     bool has_lost_disks = false;                ///< this node can read none of them
     std::optional<Instant> paused_at;           ///< by this guard or an earlier one, last
 

@@ -63,6 +63,7 @@ class Reconciler {
     /// The caller need not call step() after the next three; they can wait until next_step().
     void located(const VmUuid& uuid, std::vector<domain::ProbedDisk> disks);
     void counted_writes(const VmUuid& uuid, const domain::WriteCounts& counts);
+    void checked_queues(const VmUuid& uuid, const domain::BusyQueues& queues);
     void read_disk(const domain::DiskProbe& probe, const domain::DiskRead& result,
                    const Clocks& now);
     /// `error`: why its firmware state is not saved; nothing if it is.
@@ -239,6 +240,7 @@ class Reconciler {
     std::map<std::string, Instant> enrolling_;  ///< running VMs that no DesiredState lists yet
     Instant votes_until_;
     MachineStop machine_stop_;
+    Duration first_share_{};  ///< the guard's share of that stop, before a wait has used any
     bool has_delayed_unguarded_ = false;
     std::map<VmUuid, bool> unguarded_stops_;  ///< true: the platform has finished
     GuestWait stay_;  ///< of this machine, for the guests that go down with it

@@ -117,11 +117,11 @@ bool is_inherited_start(const LocalVm& vm, const ListedVm& seen, bool was_so) {
     return (seen.is_halted || seen.is_silent) && !seen.migration && (was_so || is_first_sight);
 }
 
-/// True if a guest that had powered off has booted again in the same QEMU.
+/// True if a guest that had ended has booted again in the same QEMU.
 bool has_booted_in_place(const LocalVm& vm, const ListedVm& seen) {
     return vm.actual && vm.actual->is_kept_for_backup && !seen.is_kept_for_backup &&
-           seen.pid == vm.actual->pid && seen.run_state != RunState::crashed &&
-           seen.end != End::shut_down;
+           is_expected_to_run(vm.phase) && seen.pid == vm.actual->pid &&
+           seen.run_state != RunState::crashed && seen.end != End::shut_down;
 }
 
 std::string fault_text(ListedVm::Fault fault) {
@@ -190,8 +190,13 @@ void Reconciler::observe(Entry& entry, const Listing& listing, const Clocks& now
             entry.is_start_lost = is_inherited_start(vm, *actual, entry.is_start_lost);
         if (vm.actual && vm.actual->pid != actual->pid) entry.health.reset();
         if (actual->is_kept_for_backup) entry.health.reset();
+        const bool has_booted = has_booted_in_place(vm, *actual);
+        const bool had_fault = has_booted && vm.actual->fault != ListedVm::Fault::none;
+        // The result of the resume reports a crash, unless this listing overtakes it.
+        if (had_fault && vm.pending.has(VmAction::resume))
+            report(vm, What::crashed, fault_text(vm.actual->fault), now);
         // With stay-off a person has started it, and this report would stop it.
-        if (has_booted_in_place(vm, *actual) && vm.desired && !vm.desired->stays_off)
+        if (has_booted && !had_fault && vm.desired && !vm.desired->stays_off)
             report(vm, What::shut_down, "it was shut down from inside", now);
         if (is_active(actual->run_state) || actual->fault != ListedVm::Fault::none)
             entry.fault = actual->fault;
@@ -431,6 +436,10 @@ void Reconciler::done(const ActionResult& result, const Clocks& now) {
     if (action == VmAction::destroy && result.has_error(ErrorKind::failed))
         entry.unhealthy_because.clear();
     if (may_have_run(result)) vm.writes.mark_in_flight();
+    const bool has_reset_guest =
+        action == VmAction::resume && !result.error && vm.actual && vm.actual->is_kept_for_backup;
+    if (has_reset_guest && vm.actual->fault != ListedVm::Fault::none)
+        report(vm, What::crashed, fault_text(vm.actual->fault), now);
     if (!result.error) assume_done(vm, action);
     // A hypervisor that has refused is not asked again at once, and neither is one that aborts.
     const bool is_retried_by_phase =

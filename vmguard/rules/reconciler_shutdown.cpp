@@ -87,8 +87,10 @@ bool is_on_its_way(const LocalVm& vm, const HostContext& host) {
     if (vm.is_shared() && vm.desired->goal == wire::VmGoal::leave && !host.ready_peers.empty() &&
         !vm.in<phase::ShuttingDown>() && !vm.in<phase::PoweringOff>())
         from = std::max(from, after(*host.shutdown_began, vm.desired->move.timeout));
-    const Duration wait =
-        vm.in<phase::ShuttingDown>() ? evacuation_timeout : evacuation_timeout_max;
+    // Writes to a lost storage do not end sooner for a longer wait.
+    const bool is_off = vm.in<phase::PoweringOff>() || !vm.is_active();
+    const bool is_ending = vm.in<phase::ShuttingDown>() || (is_off && vm.disk_fault);
+    const Duration wait = is_ending ? evacuation_timeout : evacuation_timeout_max;
     return host.now < after(from, wait + shutdown_timeout(vm, host));
 }
 
@@ -133,6 +135,7 @@ void Reconciler::expire_enrollments(Instant now) {
 void Reconciler::shut_down(const Clocks& now, const MachineStop& stop) {
     if (shutdown_busy_at_) return;
     machine_stop_ = stop;
+    first_share_ = stop.guards_share();
     shutdown_busy_at_ = shutdown_began_ = now.now;
     const auto is_foreign = [](const wire::DesiredVm& vm) {
         return vm.goal == wire::VmGoal::foreign;
@@ -288,6 +291,10 @@ void Reconciler::plan_stops(const HostContext& host, Tasks& tasks) {
         set_must_stop(vm, goes_down || (shutdown_began_ && host.now >= latest), host);
     }
     stop_remaining_unguarded(host, tasks);
+    if (!is_postponed) return;
+    // The guests' time to leave begins when the wait ends. The guard's share ends when it did.
+    machine_stop_.time_limit -= (host.now - began) / 5 * 6;
+    shutdown_began_ = host.now;
 }
 
 void Reconciler::note_renewal(const wire::LeaseUpdate& lease) {
@@ -324,8 +331,9 @@ bool Reconciler::has_shutdown_work(const HostContext& host) const {
     const bool may_announce = host.leased && desired_->is_undecided && !desired_->vms.empty();
     if (may_announce && host.now < after(shutdown_began_.value(), wire::undecided_time_max))
         return true;
-    if (has_daemon_ && host.leased && (desired_->vote_needed || host.now < votes_until_))
-        return true;
+    // The vote of a host that is cut off serves nobody.
+    const bool is_vote_needed = desired_ && desired_->vote_needed && is_lease_renewed(host.now);
+    if (has_daemon_ && host.leased && (is_vote_needed || host.now < votes_until_)) return true;
     return std::any_of(entries_.begin(), entries_.end(),
                        [&](const auto& one) { return is_on_its_way(one.second.vm, host); });
 }

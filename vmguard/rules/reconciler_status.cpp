@@ -44,7 +44,9 @@ wire::VmService service_of(const LocalVm& vm, const Decision& decision, const He
     return {.uuid = vm.uuid,
             .owned_since = vm.owned_since,
             .running_since = runs ? vm.running_since : std::nullopt,
-            .is_healthy = runs && health.is_healthy()};
+            .is_healthy = runs && health.is_healthy(),
+            .awaits_start_turn = vm.awaits_start_turn,
+            .has_job = vm.is_active() && vm.actual->has_job};
 }
 
 std::optional<wire::MoveEnd> move_end(const LocalVm& vm, const Decision& decision) {
@@ -134,10 +136,19 @@ wire::GuardStatus Reconciler::status(const Clocks& now) const {
     status.failures.resize(std::min(failures_.size(), wire::reported_failures_max));
     add_storage_status(status, now.now);
     status.corosync_wait = listing_.corosync_wait;
+    status.starts_at_once = listing_.starts_at_once;
     status.startups = listing_.startups;
     status.disk_report = disk_report_;
     status.shuts_down = shutdown_busy_at_.has_value();
     status.powers_off = status.shuts_down && !machine_stop_.is_reboot;
+    // A guest whose timeout could never fit must not cost the others their wait.
+    const auto needs_the_rest = [&](const auto& one) {
+        const std::optional<wire::DesiredVm>& vm = one.second.vm.desired;
+        return vm && !vm->is_stopped && vm->shutdown_timeout >= machine_stop_.guards_share() &&
+               vm->shutdown_timeout < first_share_;
+    };
+    status.is_hurried = status.shuts_down && (machine_stop_.is_hurried() ||
+                                              std::ranges::any_of(entries_, needs_the_rest));
     status.owes_unguarded_stops = owes_unguarded_stops(now.now);
     status.unguards_done = unguards_done();
     return status;

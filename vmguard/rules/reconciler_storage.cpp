@@ -163,6 +163,10 @@ void Reconciler::counted_writes(const VmUuid& uuid, const domain::WriteCounts& c
     storage_probes_.counted(uuid, counts);
 }
 
+void Reconciler::checked_queues(const VmUuid& uuid, const domain::BusyQueues& queues) {
+    storage_probes_.checked(uuid, queues);
+}
+
 void Reconciler::examined_images(const std::vector<wire::VmFault>& faults) {
     full_pools_.clear();
     for (const wire::VmFault& fault : faults) {
@@ -173,7 +177,8 @@ void Reconciler::examined_images(const std::vector<wire::VmFault>& faults) {
 void Reconciler::probe_storages(Instant now, Tasks& tasks) {
     if (!desired_) return;
     std::vector<const LocalVm*> guarded;
-    for (const auto& [uuid, entry] : entries_) {
+    for (auto& [uuid, entry] : entries_) {
+        entry.vm.is_pool_full = full_pools_.contains(uuid);
         if (entry.vm.desired) guarded.push_back(&entry.vm);
     }
     // A storage cut may come at any moment now, and the successor starts right after it.
@@ -220,6 +225,8 @@ void Reconciler::add_storage_status(wire::GuardStatus& status, Instant now) cons
             storage_probes_.is_readable(uuid, desired_->storage_timeout, now))
             status.readable.push_back(uuid);
     }
+    if (!status.readable.empty())
+        status.written = storage_probes_.written(status.readable, desired_->storage_timeout, now);
 }
 
 }  // namespace inquest::vmguard

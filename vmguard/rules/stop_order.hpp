@@ -37,6 +37,8 @@ struct MachineStop {
 
     /// The rest is for the unguarded guests and the other services.
     Duration guards_share() const { return time_limit / 6 * 5; }
+    /// The guests need this much of the share, so a reboot waits no longer for other hosts.
+    bool is_hurried() const { return guards_share() <= std::chrono::minutes(10); }
 };
 
 }  // namespace inquest::vmguard

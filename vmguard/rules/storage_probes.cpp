@@ -38,24 +38,15 @@ bool has_io_error(const LocalVm& vm) {
     return vm.actual && vm.actual->run_state == ListedVm::RunState::io_error;
 }
 
-bool has_working_guest(const LocalVm& vm) {
-    return is_ours(*vm.desired) && vm.is_active() && !has_io_error(vm);
-}
-
 bool needs_login(const LocalVm& vm) {
     return !vm.is_active() && !(is_ours(*vm.desired) && may_have_begun(vm));
 }
 
-bool has_written(const domain::ProbedDisk& disk, const domain::WriteCounts& before,
-                 const domain::WriteCounts& later) {
-    if (disk.target.empty() || !before.contains(disk.target) || !later.contains(disk.target))
-        return false;
-    const domain::WriteCount& first = before.at(disk.target);
-    const domain::WriteCount& second = later.at(disk.target);
-    return second.writes > first.writes && (!disk.is_cached || second.flushes > first.flushes);
-}
-
 }  // namespace
+
+bool has_working_guest(const LocalVm& vm) {
+    return is_ours(*vm.desired) && vm.is_active() && !has_io_error(vm);
+}
 
 Duration StorageProbes::Disk::silence(Instant now) const {
     return open.empty() ? Duration::zero() : now - open.begin()->second;
@@ -120,7 +111,10 @@ void StorageProbes::step(const std::vector<const LocalVm*>& vms, Duration timeou
     if (std::exchange(has_new_disks_, false)) follow_disks(now);
     read_suspects(vms, now, tasks);
     read_storages(timeout, now, tasks);
-    for (const LocalVm* vm : vms) count_writes(*vm, now, tasks);
+    for (const LocalVm* vm : vms) {
+        check_queues(*vm, now, tasks);
+        count_writes(*vm, timeout, now, tasks);
+    }
 }
 
 void StorageProbes::read_running(const std::vector<const LocalVm*>& vms, Instant now,
@@ -176,6 +170,7 @@ void StorageProbes::follow_disks(Instant now) {
 }
 
 void StorageProbes::forget_evidence(Instant now) {
+    for (auto& [uuid, vm] : vms_) vm.wait.queues.clear();
     for (auto& [name, storage] : storages_) {
         interrupt_evidence(storage.good_since, now);
         for (auto& [place, disk] : storage.disks) {
@@ -213,6 +208,7 @@ void StorageProbes::read_afresh(Storage& storage, Duration timeout, Instant now,
 void StorageProbes::read_storages(Duration timeout, Instant now, Tasks& tasks) {
     for (auto& [name, storage] : storages_) {
         if (storage.doubted_since(now) == never) storage.written.reset();
+        if (now >= after(storage.last_write, timeout / 2)) storage.writing_since.reset();
         if (storage.has_late_read(now)) interrupt_evidence(storage.good_since, now);
         read_afresh(storage, timeout, now, tasks);
         read_in_turn(storage, now, tasks);
@@ -283,33 +279,6 @@ std::vector<VmUuid> StorageProbes::take(const domain::DiskProbe& probe,
     return users;
 }
 
-void StorageProbes::count_writes(const LocalVm& vm, Instant now, Tasks& tasks) {
-    Vm& known = vms_.at(vm.uuid);
-    const auto is_in_doubt = [&](const auto& place) { return find(place)->is_in_doubt(now); };
-    if (!has_working_guest(vm) || std::ranges::none_of(known.disks, is_in_doubt))
-        return known.counts.clear();
-    if (known.counting) return;
-    known.counting = now;
-    tasks.write_counts.push_back(vm.uuid);
-}
-
-void StorageProbes::counted(const VmUuid& vm, const domain::WriteCounts& counts) {
-    if (!vms_.contains(vm)) return;
-    Vm& known = vms_.at(vm);
-    const std::optional<Instant> asked = std::exchange(known.counting, std::nullopt);
-    if (!asked || counts.empty()) return;
-    for (const domain::ProbedDisk& place : known.disks) {
-        const Disk* disk = find(place);
-        if (disk == nullptr || !disk->is_in_doubt(known.counted) ||
-            disk->bad_since > known.counted || !has_written(place, known.counts, counts))
-            continue;
-        std::optional<Instant>& written = storages_.at(place.storage).written;
-        written = std::max(written.value_or(known.counted), known.counted);
-    }
-    known.counts = counts;
-    known.counted = *asked;
-}
-
 const StorageProbes::Disk* StorageProbes::find(const domain::ProbedDisk& place) const {
     const auto storage = storages_.find(place.storage);
     if (storage == storages_.end()) return nullptr;
@@ -367,7 +336,8 @@ std::optional<wire::DiskFault> StorageProbes::fault_of(const LocalVm& vm, Durati
                  wire::sanitize(place.storage, wire::storage_name_bytes_max),
                  wire::sanitize(verdict->why, wire::guard_why_bytes_max)};
     }
-    if (!worst || worst->state != Fault::failed) return worst;
+    if (!worst) return write_fault_of(vm.uuid, timeout, now);
+    if (worst->state != Fault::failed) return worst;
     // A power-off that cannot free the VM would only cost the guest its memory. When one disk
     // returns, the failed one may have returned with it.
     const auto answers = [&](const domain::ProbedDisk& place) {

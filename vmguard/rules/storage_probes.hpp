@@ -6,6 +6,9 @@
 //
 // A read that hangs is followed by a few fresh ones, and the first that succeeds ends the
 // hang. While a guest completes writes to a disk that this node cannot read, the guest is right.
+//
+// A storage may answer reads and hold writes. So the guard counts the writes of each guest, and
+// watches the queues of one that has stopped writing (storage_probes_writes.cpp).
 #pragma once
 
 #include "heartbeat/wire/local/guard_line.hpp"
@@ -28,10 +31,13 @@ inline constexpr Duration storage_probe_interval = std::chrono::seconds(2);
 /// The same for the disks of running guests, while the node gets no renewal of its lease.
 inline constexpr Duration cut_off_probe_interval = std::chrono::milliseconds(500);
 
+/// True if this node's guest can make requests.
+bool has_working_guest(const LocalVm& vm);
+
 class StorageProbes {
  public:
-    /// `vms`: all that have a desired state. Sets Tasks::disk_searches, disk_reads and
-    /// write_counts.
+    /// `vms`: all that have a desired state. Sets Tasks::disk_searches, disk_reads,
+    /// write_counts and queue_checks.
     void step(const std::vector<const LocalVm*>& vms, Duration timeout, Instant now, Tasks& tasks);
     /// Reads the disks of this node's running guests, at cut_off_probe_interval.
     void read_running(const std::vector<const LocalVm*>& vms, Instant now, Tasks& tasks);
@@ -41,6 +47,7 @@ class StorageProbes {
     std::vector<VmUuid> take(const domain::DiskProbe& probe, const domain::DiskRead& result,
                              Instant now);
     void counted(const VmUuid& vm, const domain::WriteCounts& counts);
+    void checked(const VmUuid& vm, const domain::BusyQueues& queues);
 
     /// The worst fault among the VM's disks, whoever owns it.
     std::optional<wire::DiskFault> fault_of(const LocalVm& vm, Duration timeout, Instant now) const;
@@ -52,15 +59,28 @@ class StorageProbes {
     /// True if each of its disks has just been read, and their storages throughout `timeout`. The
     /// disks that no node reads do not count.
     bool is_readable(const VmUuid& vm, Duration timeout, Instant now) const;
+    /// The storages of these VMs to which guests of this node have written throughout `timeout`.
+    std::vector<std::string> written(const std::vector<VmUuid>& vms, Duration timeout,
+                                     Instant now) const;
 
  private:
+    /// The requests that a guest awaits.
+    struct Wait {
+        domain::BusyQueues queues{};  ///< each has held a request at every check, and ended none
+        Instant since{};      ///< the first of those checks; without one, the count before the last
+        Instant seen{};       ///< the last check
+        bool is_due = false;  ///< the last count has shown no write
+        std::optional<Instant> checking{};  ///< when the open check was asked for
+    };
     struct Vm {
         std::uint64_t digest = 0;
         Instant search_due{};  ///< never: a search is open
         std::vector<domain::ProbedDisk> disks{};
         std::optional<Instant> counting{};  ///< when the open question about its writes was asked
-        domain::WriteCounts counts{};       ///< the last answer, while one of its disks is in doubt
+        domain::WriteCounts counts{};       ///< the last answer, while its guest works
         Instant counted{};                  ///< when that was asked for
+        Instant count_due{};
+        Wait wait{};
     };
     struct Disk {
         std::map<std::uint64_t, Instant>
@@ -90,6 +110,8 @@ class StorageProbes {
         std::optional<Instant> good_since{};    ///< no read has failed or been late since
         std::optional<Instant> silent_since{};  ///< its server, until the next good read
         std::optional<Instant> written{};  ///< a guest has since written to a disk that is in doubt
+        Instant last_write{};              ///< the last count that has shown one, on any disk
+        std::optional<Instant> writing_since{};  ///< without a break of half the timeout
 
         bool has_late_read(Instant now) const;
         /// The beginning of the oldest read that is late or has failed; `never` without one.
@@ -106,7 +128,11 @@ class StorageProbes {
     void read_afresh(Storage& storage, Duration timeout, Instant now, Tasks& tasks);
     void read_suspects(const std::vector<const LocalVm*>& vms, Instant now, Tasks& tasks);
     void begin_read(const domain::ProbedDisk& place, Instant now, Tasks& tasks);
-    void count_writes(const LocalVm& vm, Instant now, Tasks& tasks);
+    void count_writes(const LocalVm& vm, Duration timeout, Instant now, Tasks& tasks);
+    void check_queues(const LocalVm& vm, Instant now, Tasks& tasks);
+    std::vector<std::string> unwritten(const Vm& vm, Instant since) const;
+    std::optional<wire::DiskFault> write_fault_of(const VmUuid& vm, Duration timeout,
+                                                  Instant now) const;
     std::optional<Verdict> judge(const LocalVm& vm, const domain::ProbedDisk& place,
                                  Duration timeout, Instant now) const;
     bool is_refuted(const LocalVm& vm, const std::string& name, Duration timeout,

@@ -57,6 +57,7 @@ struct Tasks {
     std::map<VmUuid, std::string> disk_searches;
     std::vector<domain::DiskProbe> disk_reads;  ///< answered by `read_disk`
     std::vector<VmUuid> write_counts;           ///< answered by `counted_writes`
+    std::vector<VmUuid> queue_checks;           ///< answered by `checked_queues`
     std::vector<HealthProbe> health_checks;     ///< answered by `checked_health`
     /// The names of VMs that are about to be restarted; answered by `took_screenshot`.
     std::map<VmUuid, std::string> screenshots;

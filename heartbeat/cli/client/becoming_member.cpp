@@ -124,6 +124,7 @@ wire::Exit become_member(const Command& command, const std::string& uuid) {
     // A healthy join takes some seconds, in which nothing works yet.
     const Duration left_when_slow =
         std::max<Duration>(waiting.left() - std::chrono::seconds(15), waiting.left() / 2);
+    Waiting dead_path("3s");
     std::string blocked;
     bool lacks_coordinator = false;
     do {
@@ -142,6 +143,8 @@ wire::Exit become_member(const Command& command, const std::string& uuid) {
         checks = member_checks(*ledger, *status, INQUEST_VERSION);
         const MemberCheck* missing = first_missing(checks);
         if (missing == nullptr && verdict(checks) == wire::Exit::healthy) break;
+        if (missing != nullptr || !has_dead_path(*status)) dead_path.renew();
+        if (dead_path.left() <= Duration::zero()) break;
         blocked = (missing == nullptr ? "the paths that do not work yet" : missing->what) +
                   shortcomings(checks);
         if (waiting.left() > left_when_slow) blocked = "the cluster to connect";

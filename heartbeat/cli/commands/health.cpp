@@ -1,5 +1,6 @@
 #include "heartbeat/cli/commands/health.hpp"
 
+#include "heartbeat/base/shell_word.hpp"
 #include "heartbeat/cli/client/agreeing.hpp"
 #include "heartbeat/cli/client/asking.hpp"
 #include "heartbeat/cli/client/becoming_member.hpp"
@@ -112,8 +113,9 @@ void note_missing_item(const api::Health& list, const FindingMuted& mute) {
 void note_remaining_mutes(const api::Health& list, const FindingMuted& ended) {
     for (const api::Mute& mute : list.mutes) {
         if (mute.code == ended.code && mute.subject != ended.subject)
-            say(error_line("note: another mute remains; `inquest health unmute " +
-                           item_name(mute.code, mute.subject) + "` ends it"));
+            say(error_line("note: another mute remains; `inquest health unmute " + mute.code +
+                           (mute.subject.empty() ? "" : " " + shell_name(mute.subject)) +
+                           "` ends it"));
     }
 }
 

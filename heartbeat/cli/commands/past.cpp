@@ -105,10 +105,13 @@ bool is_about(const incidents::Event& event, const std::string& node) {
     return false;
 }
 
-std::optional<Duration> condemn_after(const Command& command) {
-    const auto config = config::read_folder(command.etc);
-    if (!config) return std::nullopt;
-    return config->cluster.timing.condemn_after;
+std::vector<std::string> nodes_without_device(const config::HostConfig& host) {
+    std::vector<std::string> names;
+    for (const MemberConfig& member : host.cluster.members) {
+        if (member.role != Role::witness && std::ranges::none_of(member.fence.levels, has_device))
+            names.push_back(member.name);
+    }
+    return names;
 }
 
 }  // namespace
@@ -201,7 +204,11 @@ wire::Exit run_report(const Command& command) {
     if (!command.json) {
         for (incidents::VmAvailability& one : past.vms) one.vm = vm_label(*guarded, one.vm);
     }
-    const std::optional<Duration> limit = condemn_after(command);
+    std::optional<Duration> limit;
+    if (const auto host = config::read_folder(command.etc)) {
+        limit = host->cluster.timing.condemn_after;
+        past.without_device = nodes_without_device(*host);
+    }
     print(command.json ? report_json(past, limit) + "\n" : report_text(screen_here(), past, limit));
     return wire::Exit::healthy;
 }

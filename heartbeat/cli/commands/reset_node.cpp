@@ -8,6 +8,7 @@
 //      which inquestd does not start, and ends with node.toml, which has the name
 //   4. the folders are looked at again
 #include "heartbeat/api/status.hpp"
+#include "heartbeat/base/shell_word.hpp"
 #include "heartbeat/cli/client/becoming_member.hpp"
 #include "heartbeat/cli/client/confirming.hpp"
 #include "heartbeat/cli/client/conversation.hpp"
@@ -15,12 +16,14 @@
 #include "heartbeat/cli/commands/life.hpp"
 #include "heartbeat/cli/commands/migration_host.hpp"
 #include "heartbeat/cli/commands/notes_link.hpp"
+#include "heartbeat/config/ceph_device.hpp"
 #include "heartbeat/config/files.hpp"
 #include "heartbeat/config/migration_reader.hpp"
 #include "heartbeat/config/proxmox_page.hpp"
 #include "heartbeat/wire/local/guard_line.hpp"
 #include "netmon/host_routes.hpp"
 
+#include <algorithm>
 #include <optional>
 #include <string>
 #include <system_error>
@@ -102,6 +105,28 @@ void unlink_page_of_last_node(const fs::path& etc) {
         say("note: the datacenter's Notes cannot be written; delete Inquest's link there\n");
 }
 
+/// Nothing else names these once the cluster's last configuration is gone.
+std::string leftovers_of_last_node(const fs::path& etc) {
+    const auto host = config::read_folder(etc);
+    if (!host || host->cluster.members.size() != 1) return "";
+    std::string commands;
+    for (const FenceDevice& device : host->cluster.devices) {
+        if (device.agent != config::ceph_agent) continue;
+        const auto name = std::ranges::find(device.options, "username", &FenceOption::name);
+        std::string user = name == device.options.end() ? "inquest" : name->value;
+        if (!user.starts_with("client.")) user.insert(0, "client.");
+        // Any other user is the administrator's own.
+        if (user == "client.inquest" || user.starts_with("client.inquest-"))
+            commands += "  ceph auth rm " + shell_word(user) + "\n";
+        commands += "  ceph config-key ls | grep -o " + shell_word("inquest/" + user + "/[^\"]*") +
+                    " | xargs -rn1 ceph config-key rm\n";
+    }
+    if (std::error_code error; fs::exists("/etc/pve/inquest", error))
+        commands += "  rm -r /etc/pve/inquest\n";
+    if (commands.empty()) return "";
+    return "This is the cluster's last node. To remove what is left of Inquest, run:\n" + commands;
+}
+
 void remove_detours() {
     if (const auto left = netmon::set_own_routes({}); left && !left->present.empty())
         say("note: the routes of detours remain; run `ip route flush proto " +
@@ -156,6 +181,7 @@ wire::Exit run_reset_node(const Command& command) {
     if (const auto stopped = stop_daemon(where, waiting); !stopped) return refused(stopped.error());
     remove_detours();
     unlink_page_of_last_node(command.etc);
+    print(leftovers_of_last_node(command.etc));
     // What the daemon wrote while it ended is part of it.
     return remove_files(where, manifest(where));
 }

@@ -144,6 +144,18 @@ bool may_lose_vote(const Command& command, const std::string& node) {
     return may_go_on("Put " + node + " into maintenance mode anyway?");
 }
 
+/// The next step is usually the power button.
+void warn_of_unguarded_guests(const Command& command, const std::string& node) {
+    const auto reply = ask_or_empty<api::Vms>(command);
+    const auto room = std::ranges::find(reply.rooms, node, &api::Room::node);
+    const std::int64_t count = room == reply.rooms.end() ? 0 : room->unguarded_vms.value_or(0);
+    if (count > 0)
+        say(fmt::format("warning: {} on {}: move or stop {} before you switch the node off\n",
+                        count == 1 ? "1 unguarded guest keeps running"
+                                   : fmt::format("{} unguarded guests keep running", count),
+                        node, count == 1 ? "it" : "them"));
+}
+
 }  // namespace
 
 wire::Exit run_armed(const Command& command) {
@@ -165,7 +177,11 @@ wire::Exit run_armed(const Command& command) {
         });
         waiting.renew();
         if (!status) return refused(status.error());
-        if (const auto why = unfenceable(*cluster, *status); why && !command.life.anyway)
+        const auto why = unfenceable(*cluster, *status);
+        if (why && !command.life.anyway && cluster->armed == Armed::yes)
+            return refused("the cluster is armed already, but a fence device fails", *why,
+                           "fix that: see `inquest fence status`");
+        if (why && !command.life.anyway)
             return refused("the cluster is not armed", *why,
                            "fix that, see `inquest fence status`, or run `inquest arm --force`");
         say(warnings_text(screen_here(), *status));
@@ -215,10 +231,10 @@ wire::Exit run_maintenance(const Command& command) {
     // The administrator has taken over from an unfinished `inquest upgrade`.
     if (exit == wire::Exit::healthy && node == traces(folders(command)).node)
         files::remove_own_file(command.state / "upgrading");
+    if (exit == wire::Exit::healthy && command.life.on) warn_of_unguarded_guests(command, node);
     if (exit != wire::Exit::healthy || command.life.keep_vms) return exit;
     // A guest takes longer to shut down than the cluster to agree.
-    const bool is_default = command.life.timeout == LifeOptions().timeout;
-    Waiting waiting(is_default ? command.vm.timeout : command.life.timeout);
+    Waiting waiting(command.vm.has_timeout ? command.life.timeout : command.vm.timeout);
     return drain.run(way, waiting);
 }
 

@@ -53,7 +53,7 @@ std::vector<std::string> upgrade_notices(const ClusterState& state,
         lines.push_back(fmt::format("note: {}, {}", at_the_end, change));
     if (state.recovery && state.recovery != renewed.recovery)
         lines.emplace_back(
-            "note: that also overrides what you have turned off in [recovery]; to keep it off, "
+            "note: that also overrides what you have chosen in [recovery]; to keep it, "
             "push it again after the upgrade");
     for (const AgreedMember& member : renewed.members) {
         if (member.role == Role::witness) continue;

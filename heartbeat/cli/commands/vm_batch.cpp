@@ -92,7 +92,7 @@ class VmBatch {
         const api::Vm* vm = vm_by_uuid(reply, before.uuid);
         if (const std::string why = why_never(before, vm); !why.empty()) {
             fail({{what(), label(before) + " " + why,
-                   "see `inquest explain " + shell_word(before.name) + "`"},
+                   "see `inquest explain " + shell_name(before.name) + "`"},
                   wire::Exit::failed});
             return true;
         }

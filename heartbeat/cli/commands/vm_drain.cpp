@@ -107,7 +107,7 @@ wire::Exit Drain::conclude_return(const std::set<std::string>& due, const Stayer
         if (!due.contains(vm.uuid) || owner == node_ || vm.wanted == TargetRole::stopped) continue;
         staying.push_back((stayers.contains(vm.uuid) ? stayers.at(vm.uuid) : api::label(vm)) +
                           " could not move now" + (owner.empty() ? "" : " and stays on " + owner));
-        commands.push_back("`inquest vm move " + shell_word(vm.name) + " " + node_ + "`");
+        commands.push_back("`inquest vm move " + shell_name(vm.name) + " " + node_ + "`");
     }
     const std::string remedy = "`inquest explain VM` says why; then run " + join(commands, ", ");
     if (staying.empty())
@@ -164,13 +164,15 @@ wire::Exit Drain::run(Way way, Waiting& waiting, MayStay may_stay) {
             continue;
         if (way == Way::back) return conclude_return(due, reasons, what, may_stay);
         staying.insert(staying.begin(), unplaced.begin(), unplaced.end());
-        if (has_moved && liveness.is_silent(node_))
-            say("warning: " + node_ + " was lost during the drain. The VMs that were still there " +
-                "restart: see `inquest vm list`\n");
-        else if (staying.empty() && has_moved)
-            say(node_ + " has handed over its VMs\n");
+        if (has_moved && staying.empty() && liveness.is_silent(node_))
+            return refused(node_ + " was lost during the drain",
+                           "any VM that was still there has lost its memory",
+                           "see `inquest vm list`", wire::Exit::degraded);
+        if (staying.empty() && has_moved) say(node_ + " has handed over its VMs\n");
         if (staying.empty()) return wire::Exit::healthy;
-        return refused(what, join(staying, ", ") + " could not move now",
+        const bool is_lost = has_moved && liveness.is_silent(node_);
+        return refused(is_lost ? node_ + " was lost during the drain" : what,
+                       join(staying, ", ") + " could not move now",
                        remedy_for_stayers(command_, node_), wire::Exit::degraded);
     }
 }

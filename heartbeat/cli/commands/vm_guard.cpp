@@ -3,6 +3,7 @@
 // Steps of `guard`: 1. the guard of this node shows the VM; 2. its definition is agreed in pieces;
 // 3. the VM itself is, and from then on it is guarded. Given again after a kill it goes on with the
 // piece that is missing.
+#include "heartbeat/api/status.hpp"
 #include "heartbeat/api/vms.hpp"
 #include "heartbeat/base/descriptor.hpp"
 #include "heartbeat/base/shell_word.hpp"
@@ -15,6 +16,7 @@
 #include "heartbeat/cli/commands/vm_elsewhere.hpp"
 #include "heartbeat/cli/commands/vm_steps.hpp"
 #include "heartbeat/cli/text/vm_text.hpp"
+#include "heartbeat/config/files.hpp"
 #include "heartbeat/core/cluster/vm_entry.hpp"
 #include "heartbeat/vm_options/patch.hpp"
 #include "heartbeat/wire/local/vm_definitions.hpp"
@@ -37,6 +39,7 @@ constexpr const char* hypervisor_awaited = "5s";
 constexpr const char* reports_awaited = "8s";
 constexpr const char* edit_report_lasts = "15s";
 constexpr const char* examination_awaited = "5s";
+constexpr const char* watchdog_awaited = "10s";
 
 std::vector<std::string> texts_of(const Json& object, const char* name) {
     std::vector<std::string> texts;
@@ -90,6 +93,12 @@ std::optional<wire::ErrorReply> objection(const std::string& name, const std::st
     return wire::ErrorReply{{what, why, "change that, and try again"}, wire::Exit::failed};
 }
 
+bool lacks_own_watchdog(const api::Vms& vms) {
+    return vms.armed && std::ranges::any_of(vms.rooms, [&](const api::Room& room) {
+               return room.node == vms.node && !room.enforces;
+           });
+}
+
 /// One that runs belongs to its node from the start, so the node must be fit to own it.
 std::optional<wire::ErrorReply> unfit_node(const std::string& what, const api::Vms& vms,
                                            const Json& domain) {
@@ -98,13 +107,11 @@ std::optional<wire::ErrorReply> unfit_node(const std::string& what, const api::V
         return wire::ErrorReply{{what, "it runs, and a cluster that only observes owns nothing",
                                  "`inquest arm` first, or shut the VM down"},
                                 wire::Exit::failed};
-    for (const api::Room& room : vms.rooms) {
-        if (room.node == vms.node && !room.enforces)
-            return wire::ErrorReply{{what, "it runs, and this node has no watchdog open",
-                                     "name one in node.toml (`[watchdog]`) and restart inquestd: "
-                                     "`inquest doctor` shows its state"},
-                                    wire::Exit::failed};
-    }
+    if (lacks_own_watchdog(vms))
+        return wire::ErrorReply{{what, "it runs, and this node has no watchdog open",
+                                 "name one in node.toml (`[watchdog]`) and restart inquestd: "
+                                 "`inquest doctor` shows its state"},
+                                wire::Exit::failed};
     return std::nullopt;
 }
 
@@ -199,7 +206,7 @@ std::string advice(const VmOptions& typed, const api::Vm& vm) {
     const std::string& name = typed.name;
     std::string text = placement_warnings(vm);
     if (vm.wanted == TargetRole::stopped)
-        text += "It is stopped: `inquest vm start " + shell_word(name) + "` starts it.\n";
+        text += "It is stopped: `inquest vm start " + shell_name(name) + "` starts it.\n";
     const auto health = typed.patch.find("health");
     if (health != typed.patch.end() && health->second.starts_with('/') &&
         ::access(health->second.c_str(), X_OK) != 0)
@@ -213,6 +220,20 @@ std::string advice(const VmOptions& typed, const api::Vm& vm) {
 }
 
 }  // namespace
+
+Or<api::Vms> vms_after_arming(const Command& command) {
+    const auto may_open = [&] {
+        const auto host = config::read_folder(command.etc);
+        const auto status = ask<api::Status>(command);
+        return host && host->watchdog && status && status->watchdog.trouble.empty();
+    };
+    Waiting patience(watchdog_awaited);
+    auto vms = ask<api::Vms>(command);
+    while (vms && lacks_own_watchdog(*vms) && may_open() &&
+           patience.goes_on("the watchdog to open"))
+        vms = ask<api::Vms>(command);
+    return vms;
+}
 
 Or<Json> look_up_vm(const Command& command) {
     const std::string what = command.vm.name + " is not found";
@@ -267,8 +288,9 @@ wire::Exit run_vm_guard(const Command& command) {
     Waiting waiting(command.vm.timeout);
     if (const auto behind = catch_up(command, "nothing is changed for " + name, waiting))
         return refused(*behind);
-    const auto before = ask<api::Vms>(command);
+    const auto before = vms_after_arming(command);
     if (!before) return refused(before.error());
+    waiting.renew();
     const api::Vm* known = find_vm(*before, name);
     const std::string what =
         name + (known == nullptr ? " is not guarded" : " stays guarded as it was");

@@ -42,7 +42,8 @@ Or<VmInventory> VmInventory::read(const Command& command, const std::string& wha
         Waiting waiting(command.vm.timeout);
         if (const auto behind = catch_up(command, what, waiting)) return tl::unexpected(*behind);
     }
-    const auto reply = ask<api::Vms>(command);
+    const auto reply =
+        command.verb == Verb::vm_export ? ask<api::Vms>(command) : vms_after_arming(command);
     if (!reply) return tl::unexpected(reply.error());
     VmInventory inventory;
     inventory.cluster_ = vm_file::cluster_in(*reply);
@@ -106,7 +107,7 @@ std::optional<config::Complaint> VmInventory::obstacle(const Command& command,
     if (const api::Vm* known = vm_by_uuid(reply_, text_of(found, "uuid")))
         return complaint_about(
             vm, "", "is guarded under the name " + known->name,
-            "use that name, or adopt this one with `inquest vm guard " + shell_word(vm.name) + "`");
+            "use that name, or adopt this one with `inquest vm guard " + shell_name(vm.name) + "`");
     if (const auto against = guard_obstacle(found, reply_))
         return complaint_about(vm, "", against->error.why, against->error.remedy);
     if (!flag_of(found, "running")) return std::nullopt;

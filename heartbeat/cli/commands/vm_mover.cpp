@@ -157,7 +157,7 @@ Or<std::vector<EndedMove>> Mover::attempt(const std::vector<Move>& moves, Yields
             return tl::unexpected(
                 waiting.ended(what,
                               "the move continues without this command; see `inquest explain " +
-                                  shell_word(open.front().move.vm) + "`",
+                                  shell_name(open.front().move.vm) + "`",
                               wire::Exit::failed));
     }
 }

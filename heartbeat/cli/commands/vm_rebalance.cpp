@@ -53,7 +53,7 @@ std::optional<wire::ErrorReply> make_move(Command command, const api::PlannedMov
     const auto failure = [&](const std::string& why) {
         return wire::ErrorReply{
             {not_rebalanced, move.label + " has not moved to " + move.to + " (" + why + ")",
-             "see `inquest explain " + shell_word(move.vm) + "`, and run the command again"},
+             "see `inquest explain " + shell_name(move.vm) + "`, and run the command again"},
             wire::Exit::failed};
     };
     // The earlier moves may have taken long, and the cluster lets a person give up an uplink.

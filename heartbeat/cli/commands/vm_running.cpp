@@ -16,13 +16,18 @@
 #include "heartbeat/core/cluster/vm_startup.hpp"
 
 #include <algorithm>
+#include <chrono>
 #include <map>
 #include <optional>
+#include <thread>
 
 namespace inquest::cli {
 namespace {
 
 using VmAnswer = api::Answer<api::Vm>;
+
+/// A guard lists its VMs each second, and reports what has changed at once.
+constexpr std::chrono::milliseconds edit_is_reported_within{1500};
 
 /// Only `--json` needs the VM's text.
 VmAnswer vm_answer(const Command& command, const api::Answer<api::Vms>& reply, const api::Vm& vm) {
@@ -54,7 +59,7 @@ Or<VmAnswer> await(const Command& command, const api::Vm& before, BlockerOf bloc
             return tl::unexpected(
                 waiting.ended(what,
                               "the cluster continues without this command; see `inquest explain " +
-                                  shell_word(vm == nullptr ? before.name : vm->name) + "`",
+                                  shell_name(vm == nullptr ? before.name : vm->name) + "`",
                               wire::Exit::failed));
     }
 }
@@ -147,7 +152,7 @@ wire::Exit run_cancel(const Command& command, Waiting& waiting) {
     if (!vm) return refused(vm.error());
     if (const std::string now = vm->owner.value_or(""); !now.empty() && now != owner)
         return refused(what, "it had gone too far, and " + name + " is on " + now,
-                       "`inquest vm move " + shell_word(name) + " " + owner + "` moves it back");
+                       "`inquest vm move " + shell_name(name) + " " + owner + "` moves it back");
     if (command.json)
         print(vm->json + "\n");
     else
@@ -159,7 +164,7 @@ wire::Exit report_move(const Command& command, const EndedMove& ended, const std
                        bool was_there) {
     const Move& move = ended.move;
     if (ended.state.stage == MoveState::Stage::elsewhere)
-        return refused(what, ended.state.text, "see `inquest explain " + shell_word(move.vm) + "`");
+        return refused(what, ended.state.text, "see `inquest explain " + shell_name(move.vm) + "`");
     if (ended.state.stage != MoveState::Stage::arrived)
         return refused(what, ended.state.text,
                        "it stays on " + move.from +
@@ -183,7 +188,7 @@ std::optional<wire::Exit> override_veto(const Command& command, const std::strin
     if (vm->state != api::VmState::vetoed)
         return refused(
             what, "no sign of life keeps it from being started: it is " + vm->state.text(),
-            "leave --override-veto out; `inquest explain " + shell_word(name) + "` says more");
+            "leave --override-veto out; `inquest explain " + shell_name(name) + "` says more");
     const std::string prompt = name + " gives signs of life elsewhere: " + vm->why +
                                ".\n"
                                "If it runs there, and is started here too, both destroy its disk. "
@@ -208,9 +213,36 @@ bool fits_on(const Command& command, const std::string& node) {
     return fit && text_of(*fit, "obstacle").empty();
 }
 
+/// Empty: it is not known.
+std::string last_node_name(const ClusterState& state, const std::string& name) {
+    const GuardedVm* vm = state.vms.vm(std::string_view(name));
+    const AgreedMember* last = vm == nullptr ? nullptr : state.member(last_node_of(state, *vm));
+    return last == nullptr ? "" : last->name;
+}
+
+bool has_wish(const api::Vm& vm) {
+    const api::Service service = vm.service.value_or(api::Service{});
+    return !service.prefer.empty() || !service.together.empty() || !service.spread.empty();
+}
+
+/// libvirt does not announce every edit, so a guard may find one only in its next listing. That
+/// matters only if the VM may leave its last node, whose guard starts it as it is defined there.
+void await_edits(const Command& command, const api::Vm& vm) {
+    if (vm.state != api::VmState::stopped || !proxmox_node_of(command.vm.name).empty()) return;
+    const Or<ClusterState> state = agreed_state(command);
+    const std::string last = state ? last_node_name(*state, command.vm.name) : "";
+    const bool returns = !has_wish(vm) && vm.failures.empty() &&
+                         std::ranges::count(vm.fits, last) > std::ranges::count(vm.unsound, last);
+    if (command.vm.to.empty() ? returns : command.vm.to == last) return;
+    // One wait serves all VMs of a command.
+    static const auto reported = std::chrono::steady_clock::now() + edit_is_reported_within;
+    std::this_thread::sleep_until(reported);
+}
+
 /// A stopped VM starts where it was edited, and that node has the edit agreed on. Empty: it was
 /// not.
 Or<std::string> node_of_edit(const Command& command, const std::string& what) {
+    if (const Or<VmAnswer> before = guarded_vm(command, what)) await_edits(command, *before);
     const Or<VmAnswer> vm = guarded_vm(command, what);
     if (!vm) return tl::unexpected(vm.error());
     std::string node;
@@ -224,8 +256,9 @@ Or<std::string> node_of_edit(const Command& command, const std::string& what) {
         if (kind != "edited" || !node.empty() || !is_wanted_there || !fits_on(command, where))
             return tl::unexpected(wire::ErrorReply{
                 {what, "it was edited on " + where + ", and would start without that edit",
-                 "run `inquest vm guard " + shell_word(command.vm.name) +
-                     "` there to adopt the edit, or `inquest vm start --from-agreed`"},
+                 "run `inquest vm guard " + shell_name(command.vm.name) +
+                     "` there to adopt the edit, or `inquest vm start " +
+                     shell_name(command.vm.name, "", "--from-agreed") + "`"},
                 wire::Exit::failed});
         node = where;
     }
@@ -234,7 +267,7 @@ Or<std::string> node_of_edit(const Command& command, const std::string& what) {
 
 /// Refuses `--on` for a node that cannot take the VM, and for a VM that runs elsewhere.
 Or<std::string> requested_node(const Command& command, const api::Vm& vm, const std::string& what) {
-    const std::string &node = command.vm.to, name = shell_word(command.vm.name);
+    const std::string &node = command.vm.to, name = shell_name(command.vm.name);
     const auto refusal = [&](const std::string& why, const std::string& remedy) {
         return tl::unexpected(wire::ErrorReply{{what, why, remedy}, wire::Exit::failed});
     };
@@ -257,8 +290,7 @@ Or<std::string> requested_node(const Command& command, const api::Vm& vm, const 
 bool returns_in_its_turn(const Command& command, const std::string& node) {
     const Or<ClusterState> state = agreed_state(command);
     const GuardedVm* vm = state ? state->vms.vm(std::string_view(command.vm.name)) : nullptr;
-    const AgreedMember* last = vm == nullptr ? nullptr : state->member(last_node_of(*state, *vm));
-    if (last == nullptr || last->name != node) return false;
+    if (vm == nullptr || last_node_name(*state, command.vm.name) != node) return false;
     return std::ranges::any_of(state->vms.list, [&](const GuardedVm& other) {
         return other.target_role == TargetRole::running && starts_before(*state, other, *vm);
     });
@@ -271,10 +303,7 @@ Or<std::string> node_to_start_on(const Command& command, const std::string& what
     const Or<VmAnswer> vm = guarded_vm(command, what);
     if (!vm) return tl::unexpected(vm.error());
     if (!command.vm.to.empty()) return requested_node(command, *vm, what);
-    const api::Service service = vm->service.value_or(api::Service{});
-    const bool has_wish =
-        !service.prefer.empty() || !service.together.empty() || !service.spread.empty();
-    if (vm->state != api::VmState::stopped || has_wish) return "";
+    if (vm->state != api::VmState::stopped || has_wish(*vm)) return "";
     const std::string node = proxmox_node_of(command.vm.name);
     return std::ranges::count(vm->fits, node) > 0 && !returns_in_its_turn(command, node) ? node
                                                                                          : "";
@@ -288,7 +317,7 @@ std::string not_in_state(const std::string& name, Awaited::State state) {
 
 wire::ErrorReply not_guarded(const std::string& what, const std::string& name) {
     return {{what, "no VM of the name " + name + " is guarded",
-             "see `inquest vm list`; `inquest vm guard " + shell_word(name) +
+             "see `inquest vm list`; `inquest vm guard " + shell_name(name) +
                  "` guards one of this node"},
             wire::Exit::failed};
 }
@@ -303,7 +332,7 @@ void warn_of_stopped_dependencies(const api::Vms& vms, const api::Vm& started) {
         if (other.wanted == TargetRole::stopped &&
             std::ranges::count(started.service->after, other.name) > 0)
             say("warning: " + api::label(started) + " runs without " + api::label(other) +
-                " (--after), which is stopped; `inquest vm start " + shell_word(other.name) +
+                " (--after), which is stopped; `inquest vm start " + shell_name(other.name) +
                 "` starts it\n");
     }
 }
@@ -398,7 +427,7 @@ wire::Exit run_vm_move(const Command& command) {
     if (!fit) return refused(what, fit.error().error.why, fit.error().error.remedy);
     if (const std::string obstacle = text_of(*fit, "obstacle"); !obstacle.empty())
         return refused(what, to + " could not take it now: " + obstacle,
-                       "`inquest explain " + shell_word(name) + "` lists each node");
+                       "`inquest explain " + shell_name(name) + "` lists each node");
     if (const auto edited = node_of_edit(command, what); !edited) return refused(edited.error());
     warn_of_overcommit(name, text_of(*fit, "warning"));
     if (flag_of(*fit, "lacks_uplink")) {

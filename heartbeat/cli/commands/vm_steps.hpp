@@ -14,6 +14,9 @@
 
 namespace inquest::cli {
 
+/// A node opens its watchdog with its first lease after the arming, and owns no VM until then. This
+/// waits for that, unless the node has no watchdog or cannot open it.
+Or<api::Vms> vms_after_arming(const Command& command);
 /// The reply to `domain`: the VM as this node's hypervisor has it.
 Or<Json> look_up_vm(const Command& command);
 /// Why this node cannot guard the VM that it has `found`.

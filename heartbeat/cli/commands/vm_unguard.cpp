@@ -114,6 +114,16 @@ std::string order_warning(const Command& command) {
 /// By name. A node that cannot be reached is tried only once.
 using ReachedNodes = std::map<std::string, Or<remote::Host>>;
 
+/// A node that the cluster has lost is not worth the wait for ssh.
+Or<remote::Host> reach_owner(const Command& command, const std::string& node) {
+    const auto status = ask_or_empty<api::Status>(command);
+    const api::Peer* peer = find_peer(status, node);
+    if (peer == nullptr || is_up(*peer)) return remote::reach_member(command, node);
+    return tl::unexpected(wire::ErrorReply{
+        {"the VMs of " + node + " stay guarded", node + " is silent, and may still run them",
+         "repeat the command when it is back or fenced: see `inquest explain " + node + "`"}});
+}
+
 /// Only its owner can give up a VM that runs. False after a refusal, which is printed.
 bool unguard_on_its_node(const Command& command, ReachedNodes& nodes) {
     await_arrival(command);
@@ -126,7 +136,7 @@ bool unguard_on_its_node(const Command& command, ReachedNodes& nodes) {
         return agreed.has_value();
     }
     if (!nodes.contains(owner)) {
-        const auto& host = nodes.emplace(owner, remote::reach_member(command, owner)).first->second;
+        const auto& host = nodes.emplace(owner, reach_owner(command, owner)).first->second;
         if (!host) refused(host.error());
     }
     const Or<remote::Host>& host = nodes.at(owner);
@@ -165,7 +175,7 @@ wire::Exit unguard_all(Command command) {
         if (unguard_on_its_node(command, nodes))
             unguarded.push_back(vm.name);
         else
-            left.push_back(label(vm));
+            left.push_back(label(vm) + (vm.owner ? " on " + *vm.owner : ""));
     }
     if (!left.empty())
         return refused("not all VMs are unguarded", "it failed for " + listing(left),

@@ -88,9 +88,9 @@ Failure::Kind fault_in(const Outcome& ssh) {
 Attempt try_login(const Host& host, const Login& login) {
     if (!is_host_name(login.address) || !is_host_name(login.key_name))
         return {login, Failure::Kind::unreachable, "that is no host name or address"};
-    const Result<Outcome> ssh =
-        run_process({.words = ssh_words({}, login_words(host, login), {"true"}),
-                     .timeout = std::chrono::minutes(1)});
+    const Result<Outcome> ssh = run_process(
+        {.words = ssh_words({"-oConnectTimeout=10"}, login_words(host, login), {"true"}),
+         .timeout = std::chrono::minutes(1)});
     if (ssh && ssh->exit == 0) return {login};
     if (ssh) return {login, fault_in(*ssh), ssh->last_line()};
     const bool is_missing = ssh.error() == std::errc::no_such_file_or_directory;

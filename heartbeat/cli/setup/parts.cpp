@@ -162,6 +162,7 @@ void stop_if_worse_than_planned(const Session& session) {
 void set_policy_and_arm(const Session& session) {
     set_short_lease(session);
     set_long_lease(session);
+    set_boot_grace(session);
     if (session.says_yes("arm") && !session.has_answer("plan.despite_gaps") &&
         !session.has_answer("plan.only_without_gaps"))
         stop_if_worse_than_planned(session);

@@ -10,6 +10,7 @@
 #include "heartbeat/cli/setup/plan/plan_text.hpp"
 #include "heartbeat/cli/setup/steps/host_firewall.hpp"
 #include "heartbeat/cli/setup/steps/proxmox_hints.hpp"
+#include "heartbeat/core/settings/duration_text.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
 #include "heartbeat/notify/target.hpp"
 
@@ -128,6 +129,24 @@ void ask_panic_delay(Plan& plan) {
         ask_user({"panic_delay", "Delay, such as 5m", value_in(plan.answers, "panic_delay", "0s")});
 }
 
+void ask_boot_time(Plan& plan) {
+    tell(
+        "After a power cut, the first hosts wait this long for the others. Then they fence a host "
+        "that is still missing, and start its VMs. They switch it off for that, unless Ceph or a "
+        "SAN can block it from all disks of those VMs.");
+    plan.answers["boot_grace"] =
+        ask_user({"boot_grace", "How long may a host take to boot, such as 3m",
+                  value_in(plan.earlier, "boot_grace", text(timing_of(plan).boot_grace))});
+    plan.earlier.erase("boot_grace");
+}
+
+/// Without Ceph's cut, a host that boots late loses its power.
+bool may_switch_off_late_host(const Plan& plan) {
+    return !is_on(plan, "ceph") && std::ranges::any_of(plan.nodes, [&](const PlannedNode& node) {
+        return will_have_power_device(plan, node);
+    });
+}
+
 void change_options(Plan& plan, Topic topic) {
     for (const Option& option : options_of(plan)) {
         if (option.topic != topic || option.is_fixed) continue;
@@ -184,9 +203,11 @@ void change_topic(Plan& plan, Topic topic, const ReachWitness& reach) {
                 "A node that is cut off from the others stops its VMs when its lease ends. A "
                 "failover by the watchdog waits that long. `inquest config push` sets any other "
                 "timing.");
-            if (!plan.is_first_setup())
-                return tell("The cluster has been armed, so setup no longer changes its timing.");
-            return change_options(plan, topic);
+            if (plan.is_first_setup())
+                change_options(plan, topic);
+            else
+                tell("The cluster has been armed, so setup no longer changes its lease.");
+            return ask_boot_time(plan);
         case Topic::witness: return ask_witness(plan, reach);
         case Topic::messages: return change_messages(plan);
         case Topic::firewall: return ask_firewall(plan);
@@ -207,6 +228,7 @@ void complete_plan(Plan& plan, const ReachWitness& reach) {
     if (leads && lacks_witness(plan)) ask_witness(plan, reach);
     ask_missing_bmcs(plan);
     if (leads && plan.is_first_setup()) ask_storage_detour(plan);
+    if (leads && plan.is_first_setup() && may_switch_off_late_host(plan)) ask_boot_time(plan);
     if (!leads) plan.messages.clear();
     if (leads && plan.is_first_setup() && plan.messages.empty() &&
         plan.state.notify_targets.empty())

@@ -2,6 +2,7 @@
 
 #include "heartbeat/base/shell_word.hpp"
 #include "heartbeat/cli/text/moment.hpp"
+#include "heartbeat/cli/text/shared_advice.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
 #include "heartbeat/health/assess.hpp"
 
@@ -31,7 +32,7 @@ std::string health_headline(const Screen& screen, const api::Health& list) {
         if (number > 0) counts.push_back(std::to_string(number) + " " + (number == 1 ? one : many));
     };
     add(list.findings.size(), "problem", "problems");
-    add(list.advice.size(), "piece of advice", "pieces of advice");
+    add(shared_advice(list.advice).size(), "piece of advice", "pieces of advice");
     add(list.muted.size(), "muted", "muted");
     const std::string state = list.state == api::Severity::ok ? paint(screen, Tone::good, "OK")
                               : list.state == api::Severity::critical
@@ -72,7 +73,8 @@ std::string brief_item(const Screen& screen, const api::Item& item) {
 
 std::string health_text(const Screen& screen, const api::Health& list) {
     std::string text = paragraph("", health_headline(screen, list), screen.width);
-    for (const auto* part : {&list.findings, &list.advice, &list.muted}) {
+    const std::vector<api::Item> advice = shared_advice(list.advice);
+    for (const auto* part : {&list.findings, &advice, &list.muted}) {
         for (const api::Item& item : *part) text += "\n" + item_text(screen, item, list.time);
     }
     const std::vector<api::Mute> idle = idle_mutes(list);

@@ -212,6 +212,13 @@ bool hears_anybody(const api::Status& status) {
     });
 }
 
+bool has_dead_path(const api::Status& status) {
+    const auto is_silent = [](const api::PeerPath& one) { return one.state == PathState::silent; };
+    return std::ranges::any_of(status.peers, [&](const api::Peer& peer) {
+        return is_up(peer) && std::ranges::any_of(peer.paths, is_silent);
+    });
+}
+
 bool is_settled(const Checks& checks) {
     return !checks.empty() && first_missing(checks) == nullptr;
 }

@@ -82,8 +82,12 @@ std::string paths_text(const Screen& screen, const Past& past) {
 }
 
 std::string gaps_text(const Screen& screen, const Past& past) {
-    if (past.gaps.empty()) return "Every node had a working fence device.\n";
     std::string text;
+    if (!past.without_device.empty())
+        text = paint(screen, Tone::warning,
+                     "No fence device is configured for " + clean(listing(past.without_device))) +
+               ".\n";
+    if (text.empty() && past.gaps.empty()) return "This node saw no fence device fail.\n";
     for (const incidents::Unfenceable& gap : past.gaps)
         text += paint(screen, Tone::bad,
                       clean(gap.node) + " could not be switched off for " +
@@ -95,6 +99,7 @@ std::string gaps_text(const Screen& screen, const Past& past) {
 
 std::string availability_text(const Screen& screen, const Past& past) {
     if (past.vms.empty()) return "";
+    const bool is_whole = past.unmeasured.empty();
     Column names{"  vm", {}}, shares{"available", {}}, down{"down", {}}, causes{"causes", {}};
     for (const incidents::VmAvailability& one : past.vms) {
         std::vector<std::string> losses;
@@ -103,8 +108,16 @@ std::string availability_text(const Screen& screen, const Past& past) {
                              count(loss.times, "time", "times") + ", " +
                              format_duration(loss.length) + ")");
         names.cells.push_back("  " + clean(one.vm));
-        shares.cells.push_back(one.wanted == Duration::zero() ? "stopped" : percent(one.share, 3));
-        down.cells.push_back(losses.empty() ? "-" : format_duration(one.down));
+        if (one.wanted == Duration::zero())
+            shares.cells.emplace_back("stopped");
+        else if (is_whole)
+            shares.cells.push_back(percent(one.share, 3));
+        else
+            shares.cells.push_back(losses.empty() ? "unknown" : "at most " + percent(one.share, 3));
+        if (losses.empty())
+            down.cells.emplace_back(is_whole || one.wanted == Duration::zero() ? "-" : "unknown");
+        else
+            down.cells.push_back((is_whole ? "" : "at least ") + format_duration(one.down));
         causes.cells.push_back(join(losses, "; "));
     }
     std::string text =
@@ -112,12 +125,13 @@ std::string availability_text(const Screen& screen, const Past& past) {
     if (past.shared_since && *past.shared_since < past.begin)
         text += "  These figures count from " + wall_phrase(*past.shared_since) + ".\n";
     if (!past.unmeasured.empty())
-        text += paragraph("  ",
-                          "The cluster was off or without quorum " +
-                              count(past.unmeasured.size(), "time", "times") + ", last until " +
-                              wall_phrase(past.unmeasured.back()) +
-                              ". These figures lack any downtime that began meanwhile.",
-                          screen.width);
+        text += paragraph(
+            "  ",
+            "The cluster was off or without quorum " +
+                count(past.unmeasured.size(), "time", "times") + ", last until " +
+                wall_phrase(past.unmeasured.back()) +
+                ". Downtime that began meanwhile is not known; --since chooses a later period.",
+            screen.width);
     std::vector<Wall> missed = past.rejoined;
     std::erase_if(missed,
                   [&](Wall time) { return past.shared_since && time > *past.shared_since; });

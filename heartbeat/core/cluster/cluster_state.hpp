@@ -63,7 +63,9 @@ struct Condemnation {  // NOLINT(clang-analyzer-optin.performance.Padding): at m
     std::array<std::uint8_t, fence_levels_max> tries{};
     /// Attempts at other fence levels that go on beside `attempt`, oldest first (attempts.hpp).
     std::vector<FenceAttempt> earlier{};
-    bool was_found_on = false;  ///< as in FenceBegun, of its first attempt
+    /// As in FenceBegun, of its first attempt. Before that: an order against the previous boot was
+    /// still open.
+    bool was_found_on = false;
     /// The VMs that a power-off has freed, also if that receipt has proved false.
     std::vector<VmUuid> freed_vms{};
     std::vector<PowerWatch> watches{};

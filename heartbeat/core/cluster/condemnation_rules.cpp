@@ -108,17 +108,36 @@ bool is_abandoned(const Condemnation& current) {
            current.abandoned->index > current.attempt->index;
 }
 
+/// Such a node owns VMs that the cut has not covered. Their guests would end with its lease.
+bool is_partly_cut_for_storage(const ClusterState& state, const Condemnation& current) {
+    return state.level >= 5 && current.cause == Cause::lost_storage &&
+           current.receipt == Receipt::none && !current.fenced_storages.empty();
+}
+
 /// True if a device may still be running, or if only its answer keeps the node's VMs from running
 /// twice.
 bool is_being_fenced(const ClusterState& state, const Condemnation& condemnation) {
     const auto all = attempts_of(condemnation);
     return std::any_of(all.begin(), all.end(), [&](const FenceAttempt* attempt) {
         if (has_ended_in_failure(*attempt)) return false;
+        if (is_partly_cut_for_storage(state, condemnation) && !switches_power(*attempt))
+            return awaits_device(*attempt);
         if (is_abandoned(condemnation))
             return !has_fenced_itself(condemnation) &&
                    std::ranges::count(attempt->tasks, FenceStatus::done, &FenceTask::result) > 0;
         return state.level < 1 || awaits_device(*attempt) || !has_fenced_itself(condemnation);
     });
+}
+
+/// A device may carry out an order against the previous boot after the next one has joined. A
+/// fence that a person has asked for counts as no failure, so such a host stays off.
+bool may_be_hit_by_earlier_order(const ClusterState& state, const AgreedMember& member,
+                                 const Condemned& condemned) {
+    const std::optional<OpenOrder>& open = member.pending_fence;
+    return state.level >= 5 && condemned.cause == Cause::silence && open &&
+           open->timeout > Duration::zero() && !member.failures.empty() &&
+           are_within(member.failures.back(), condemned.wall_seconds, std::chrono::minutes(15)) &&
+           !(member.power_on && member.power_on->index == open->index);
 }
 
 }  // namespace
@@ -171,6 +190,7 @@ EntryRefusal condemn(ClusterState& state, const Condemned& condemned) {
                                         .wall_seconds = condemned.wall_seconds,
                                         .requested_by = condemned.user,
                                         .cause = condemned.cause};
+    member->condemnation->was_found_on = may_be_hit_by_earlier_order(state, *member, condemned);
     if (condemned.is_confirmed_off) {
         member->condemnation->receipt = Receipt::operator_confirmed;
         member->condemnation->user = std::exchange(member->condemnation->requested_by, "");

@@ -32,18 +32,38 @@ EntryRefusal end_power_on(AgreedMember& member, const PowerOn& step) {
     return EntryRefusal::none;
 }
 
-/// A BMC that has lost its power is silent at first, and later finds its host booting.
+/// A BMC that has lost its power is silent at first, and later finds its host booting. Of two
+/// orders that are open at that time, the second finds it off.
 bool was_on_when_switched(const ClusterState& state, const Condemnation& condemnation) {
-    if (state.level < 4 || condemnation.cause != Cause::silence) return false;
+    if (state.level < 4 || (state.level < 5 && condemnation.cause != Cause::silence)) return false;
     bool was_on = false;
     for (const FenceAttempt* attempt : attempts_of(condemnation)) {
         for (const FenceTask& task : attempt->tasks) {
             if (task.proves != FenceProof::power || task.result != FenceStatus::done) continue;
-            if (task.why != found_on_remark) return false;
-            was_on = true;
+            if (task.why != found_on_remark && state.level < 5) return false;
+            was_on = was_on || task.why == found_on_remark;
         }
     }
     return was_on;
+}
+
+/// A host that is condemned for its storage is heard until the order.
+bool had_power(const ClusterState& state, const Condemnation& condemnation) {
+    return condemnation.was_found_on || condemnation.cause == Cause::lost_storage ||
+           was_on_when_switched(state, condemnation);
+}
+
+/// Without an attempt, only an open order against the previous boot sets that flag.
+bool was_hit_by_earlier_order(const Condemnation& condemnation) {
+    return condemnation.was_found_on && condemnation.attempts == 0 &&
+           condemnation.receipt != Receipt::operator_confirmed;
+}
+
+/// The order has found the host on, although nothing showed that it had power when it fell silent.
+bool was_cut_off_while_booting(const ClusterState& state, const Condemnation& condemnation) {
+    if (was_hit_by_earlier_order(condemnation)) return true;
+    return state.level >= 5 && condemnation.cause != Cause::lost_storage &&
+           !condemnation.was_found_on && was_on_when_switched(state, condemnation);
 }
 
 }  // namespace
@@ -84,6 +104,11 @@ EntryRefusal check_power_on(const ClusterState& state, const AgreedMember& membe
                : EntryRefusal::none;
 }
 
+bool was_switched_off(const AgreedMember& member) {
+    return member.condemnation && (member.condemnation->receipt == Receipt::power_off ||
+                                   was_hit_by_earlier_order(*member.condemnation));
+}
+
 bool may_be_powered_on(const AgreedMember& member) {
     return member.condemnation && member.power_on &&
            member.power_on->index > member.condemnation->index;
@@ -94,18 +119,18 @@ std::string_view why_stays_off(const ClusterState& state, const AgreedMember& me
     const auto is_recent = [&](std::int64_t when) {
         return are_within(when, wall_seconds, power_on_window);
     };
-    if (!member.condemnation || member.condemnation->receipt != Receipt::power_off)
-        return "no fence device has switched it off";
+    if (!was_switched_off(member)) return "no fence device has switched it off";
     if (may_be_powered_on(member)) return "it has had an order to power on already";
-    if (member.condemnation->cause == Cause::lost_storage) return "it was fenced for its storage";
+    if (state.level < 5 && member.condemnation->cause == Cause::lost_storage)
+        return "it was fenced for its storage";
     if (!member.condemnation->requested_by.empty()) return "an administrator has switched it off";
     if (!recovery_policy(state).power_on) return "recovery.power_on is not set";
-    if (!member.condemnation->was_found_on && !was_on_when_switched(state, *member.condemnation))
-        return "Inquest has not found it on before it switched it off";
+    if (!had_power(state, *member.condemnation)) return "Inquest has not found it on";
     if (member.maintenance == Maintenance::on) return "it is in maintenance mode";
-    if (std::ranges::count_if(member.failures, is_recent) >= 2)
+    const bool is_limited = !was_cut_off_while_booting(state, *member.condemnation);
+    if (is_limited && std::ranges::count_if(member.failures, is_recent) >= 2)
         return "it has failed twice within a day";
-    if (member.powered_on_at && is_recent(*member.powered_on_at))
+    if (is_limited && member.powered_on_at && is_recent(*member.powered_on_at))
         return "it was powered on once within the last day";
     return state.armed == Armed::no ? "the cluster is not armed" : "";
 }

@@ -36,6 +36,8 @@ EntryRefusal check_power_on(const ClusterState& state, const AgreedMember& membe
 /// Why the cluster does not power a fenced member on by itself; empty: it does.
 std::string_view why_stays_off(const ClusterState& state, const AgreedMember& member,
                                std::int64_t wall_seconds);
+/// True if a device has switched the member off, or an order against its previous boot may have.
+bool was_switched_off(const AgreedMember& member);
 /// True if an order has followed its condemnation, so that the receipt no longer means "off".
 bool may_be_powered_on(const AgreedMember& member);
 

@@ -40,9 +40,23 @@ std::vector<std::string> turn_recovery_on(ClusterState& state) {
         policy.on_network_loss = OnNetworkLoss::recover;
         settings.emplace_back("on_network_loss = recover");
     }
+    if (!state.recovery || policy.storage_timeout == std::chrono::seconds(20)) {
+        policy.storage_timeout = std::chrono::seconds(60);
+        settings.emplace_back("storage_timeout = 60s");
+    }
     if (!std::exchange(policy.power_on, true)) settings.emplace_back("power_on = true");
     state.recovery = std::move(policy);
     return settings;
+}
+
+/// Spares timings that an administrator has chosen for a fast failover. An open watchdog keeps its
+/// timeout and its committed promise, so only a node's next boot follows.
+bool lengthen_watchdog(ClusterState& state) {
+    Timing& timing = state.timing;
+    if (timing.watchdog != 10s || timing.condemn_after < 10s || timing.lease < 30s) return false;
+    timing.watchdog = 23s;
+    state.timing_index = state.index;
+    return true;
 }
 
 }  // namespace
@@ -58,6 +72,9 @@ std::vector<std::string> renew_settings(ClusterState& state, Level level) {
     if (state.level == 0) return changes;
     if (const auto keys = turn_recovery_on(state); !keys.empty())
         changes.push_back("[recovery] takes the new defaults " + listing(keys));
+    if (lengthen_watchdog(state))
+        changes.emplace_back(
+            "[timing] takes the new default watchdog = 23s, which a node uses from its next boot");
     return changes;
 }
 

@@ -15,14 +15,6 @@ PathStatus status_on(const PeerObservation& observation, PathId path) {
     return path.value < observation.cells.size() ? observation.cells[path.value] : off_status;
 }
 
-/// "Not heard yet" is no excuse here, because the peer is heard on another path.
-Passage one_way_passage(PathStatus status) {
-    if (status.state == PathState::fresh || status.state == PathState::late) return Passage::works;
-    const bool is_excused =
-        status.reason == BlindReason::stall || status.reason == BlindReason::overrun;
-    return is_excused ? Passage::unknown : Passage::fails;
-}
-
 std::optional<Passage> beats_pass(const BondEvidence& evidence, PathId path, std::size_t peer) {
     return beats_between(evidence.matrix, evidence.roster.self(), peer, path);
 }
@@ -77,6 +69,13 @@ bool is_bond_split(const BondEvidence& evidence, PassageTest test, const BondRea
 }
 
 }  // namespace
+
+Passage one_way_passage(PathStatus status) {
+    if (status.state == PathState::fresh || status.state == PathState::late) return Passage::works;
+    const bool is_excused =
+        status.reason == BlindReason::stall || status.reason == BlindReason::overrun;
+    return is_excused ? Passage::unknown : Passage::fails;
+}
 
 std::optional<Passage> beats_between(const Matrix& matrix, std::size_t self, std::size_t peer,
                                      PathId path) {

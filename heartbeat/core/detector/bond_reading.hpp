@@ -55,6 +55,9 @@ struct BondEvidence {
     Instant now;
 };
 
+/// One direction to a living peer. "Not heard yet" is no excuse, as it is heard on another path.
+Passage one_way_passage(PathStatus status);
+
 /// Whether heartbeats pass both ways on the path. Nothing: one of the two is not on it.
 std::optional<Passage> beats_between(const Matrix& matrix, std::size_t self, std::size_t peer,
                                      PathId path);

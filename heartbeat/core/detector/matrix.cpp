@@ -179,8 +179,7 @@ Testimony Matrix::says(std::size_t observer, std::size_t peer, Incarnation newes
                        Instant now) const {
     const View& view = views_[observer];
     const PeerObservation& made = view.of[peer];
-    if (made.testimony == Testimony::silent && (view.stalled || isolated(observer)))
-        return Testimony::none;
+    if (made.testimony == Testimony::silent && isolated(observer)) return Testimony::none;
     if (made.testimony != Testimony::hears || observer == self_) return made.testimony;
     // Own stalls have put off the view's end; they put off the wearing off by the same length.
     const Instant stale = made.heard_at

@@ -85,7 +85,8 @@ class PeerEvidence {
     /// The periods in which this node could not observe.
     struct BlindPeriods {
         bool is_stalled = false;
-        Instant rejoin_grace_until{};  ///< it heard no peer, so the fault may be its own
+        Instant rejoin_grace_until{};   ///< it heard no peer, so the fault may be its own
+        bool skips_boot_grace = false;  ///< on the paths on which it hears another peer
     };
 
     PeerEvidence(const ClusterConfig& cluster, const std::vector<bool>& connects, Instant started);
@@ -179,7 +180,8 @@ class PeerEvidence {
                           BlindPeriods blind_periods) const;
     bool depends_on_postponement(const Detector& detector, PathState state, Instant now) const;
     BlindReason postponement_reason(const Detector& detector, const LocalSide& side) const;
-    PathStatus never_heard(const PathRecord& record, Instant now, const LocalSide& side) const;
+    PathStatus never_heard(const PathRecord& record, Instant now, const LocalSide& side,
+                           bool skips_boot_grace) const;
     Instant boot_grace_end(const PathRecord& record) const;
     bool overdue_together(Instant now) const;
     Instant all_paths_late_after(Instant now) const;

@@ -61,7 +61,7 @@ PathStatus PeerEvidence::judge_path(const PathRecord& record, Instant now, const
         return {PathState::blind,
                 blind_periods.is_stalled ? BlindReason::stall : BlindReason::overrun};
     }
-    if (!record.detector) return never_heard(record, now, side);
+    if (!record.detector) return never_heard(record, now, side, blind_periods.skips_boot_grace);
     if (depends_on_postponement(*record.detector, state, now)) {
         return {PathState::blind, postponement_reason(*record.detector, side)};
     }
@@ -108,11 +108,13 @@ Instant PeerEvidence::boot_grace_end(const PathRecord& record) const {
     return after(std::max(expected_since_, record.expected_since), timing_.boot_grace);
 }
 
-PathStatus PeerEvidence::never_heard(const PathRecord& record, Instant now,
-                                     const LocalSide& side) const {
+PathStatus PeerEvidence::never_heard(const PathRecord& record, Instant now, const LocalSide& side,
+                                     bool skips_boot_grace) const {
+    const bool hears_another =
+        side.heard_anyone && now - side.last_heard_anyone < evidence_lifetime_;
+    if (skips_boot_grace && hears_another) return {PathState::silent, BlindReason::none};
     const bool excused = now < boot_grace_end(record);
-    const bool local_side_works =
-        side.known_good || (side.heard_anyone && now - side.last_heard_anyone < evidence_lifetime_);
+    const bool local_side_works = side.known_good || hears_another;
     if (excused || !local_side_works) return {PathState::blind, BlindReason::not_heard_yet};
     return {PathState::silent, BlindReason::none};
 }
@@ -190,6 +192,8 @@ std::string PeerEvidence::reason(std::size_t path, Instant now,
             return record.detector ? fmt::format("last beat {} ago", silence()) : "";
         case PathState::silent:
             if (!record.detector) {
+                if (now < boot_grace_end(record))
+                    return "never heard, and another node has lost it";
                 return fmt::format("never heard, for longer than boot_grace {}",
                                    format_duration(timing_.boot_grace));
             }

@@ -10,6 +10,7 @@ Duration StallGate::woke(Instant now, Instant deadline) {
     }
     in_a_row_ = now - late < row_ends() && in_a_row_ > 0 ? in_a_row_ + 1 : 1;
     last_stall_ = late;
+    if (late >= limits_.row) watches_since_ = now;
     opens_at_ = now + limits_.clean;
     return late;
 }

@@ -27,7 +27,11 @@ class StallGate {
     bool is_stalled(Instant now) const { return now < opens_at_; }
     Instant opens_at() const { return opens_at_; }
     Duration last_stall() const { return last_stall_; }
-    /// Three stalls in a row: this node cannot testify, which the administrator should know.
+    /// The end of the last stall that lasted for `row`. No later one can have hidden a peer that
+    /// sends for much longer than that, since the node has drained its sockets after each.
+    Instant watches_since() const { return watches_since_; }
+    /// Three stalls in a row: this node testifies only to a long silence, which the administrator
+    /// should know.
     bool cannot_testify() const { return in_a_row_ >= 3; }
     /// When the series of stalls is over, unless another one follows.
     Instant row_ends() const { return after(opens_at_, limits_.row); }
@@ -35,6 +39,7 @@ class StallGate {
  private:
     Limits limits_;
     Instant opens_at_{};
+    Instant watches_since_{};
     Duration last_stall_{};
     int in_a_row_ = 0;
 };

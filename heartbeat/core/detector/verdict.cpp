@@ -108,8 +108,14 @@ Verdict classify(const PeerAssessment& assessment, const Matrix& matrix, const R
     }
     // An invited member may be powered off or never join, so it cannot be lost.
     if (!roster.joined(input.peer)) return Verdict::unknown;
-    // This daemon has started too late for the goodbye.
-    if (input.has_departed) return Verdict::left;
+    // This daemon has started too late for the goodbye. A member that heard the end knows better.
+    const auto has_heard_no_goodbye = [&](std::uint8_t index) {
+        const PeerObservation& observation = matrix.view(index).of[input.peer];
+        return observation.incarnation != Incarnation{} && !observation.left;
+    };
+    if (input.has_departed && std::none_of(assessment.not_hearing.begin(),
+                                           assessment.not_hearing.end(), has_heard_no_goodbye))
+        return Verdict::left;
     const bool nothing_known = !assessment.last_heard && !input.ever_heard;
     if (nothing_known && !input.boot_grace_over) return Verdict::unknown;
     const bool majority_misses_it = has_quorum(assessment.not_hearing_votes, assessment.voters);

@@ -8,6 +8,7 @@
 #include "heartbeat/core/node/lease.hpp"
 #include "heartbeat/core/node/ledger_view.hpp"
 #include "heartbeat/core/node/running_vms.hpp"
+#include "heartbeat/core/node/stopwatches.hpp"
 #include "heartbeat/core/settings/config.hpp"
 
 #include <cstdint>
@@ -94,9 +95,11 @@ struct PoisonPillSeen {
     std::uint64_t condemnation = 0;  ///< its index
 };
 
-/// The previous daemon of this boot has held a lease. It comes before the first wake.
+/// The previous daemon of this boot has held a lease, and has timed those of condemned nodes. It
+/// comes before the first wake and the first view of the ledger.
 struct LeaseInherited {
     LeaseEnd end;
+    Stopwatches stopwatches{};
 };
 
 using Event = std::variant<BeatHeard, LocalSideBroken, LocalSideGood, Overrun, Wake, Leave,

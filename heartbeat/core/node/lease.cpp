@@ -13,6 +13,21 @@ std::optional<ClockSample> later(const std::optional<ClockSample>& a,
     return a->now >= b->now ? a : b;
 }
 
+/// The latest instant such that a lease quorum has granted beats sent at or after it.
+std::optional<ClockSample> granted_by_quorum(const FixedVector<GrantHeld, voters_max>& held,
+                                             const VoterSet& voters) {
+    const std::size_t needed = lease_quorum(voters.size());
+    std::optional<ClockSample> latest;
+    for (const GrantHeld& grant : held) {
+        const auto as_new = [&](const GrantHeld& other) {
+            return grant.sent && other.sent && other.sent->now >= grant.sent->now;
+        };
+        const auto blockers = std::count_if(held.begin(), held.end(), as_new);
+        if (static_cast<std::size_t>(blockers) >= needed) latest = later(latest, grant.sent);
+    }
+    return latest;
+}
+
 }  // namespace
 
 void SendTimes::sent(Sequence sequence, const ClockSample& when) {
@@ -47,11 +62,13 @@ void Lease::end() {
     kept_.reset();
     inherited_ = {};
     newest_ = {};
+    foreign_.clear();
     send_times_.forget();
 }
 
 void Lease::granted(MemberId voter, const VoterSet& voters, const Grant& grant) {
     if (grant.session != session_) return;
+    if (voters != voters_) count_foreign({{voter, send_times_.of(grant.sequence)}, voters});
     const bool is_bridged =
         grants_ && bridges(self_, voters_, voters) && bridges(voter, voters_, voters);
     if (voters != voters_ && !is_bridged) return;
@@ -59,6 +76,25 @@ void Lease::granted(MemberId voter, const VoterSet& voters, const Grant& grant) 
     if (found == voters_.end()) return;
     std::optional<ClockSample>& newest = newest_[static_cast<std::size_t>(found - voters_.begin())];
     newest = later(newest, send_times_.of(grant.sequence));
+}
+
+/// A full list holds grants of earlier changes. The next beats bring the current ones again.
+void Lease::count_foreign(const ForeignGrant& fresh) {
+    if (!expected() || std::ranges::count(fresh.voters, fresh.grant.voter) == 0) return;
+    auto* const known =
+        std::find_if(foreign_.begin(), foreign_.end(),
+                     [&](const ForeignGrant& one) { return one.grant.voter == fresh.grant.voter; });
+    if (known != foreign_.end()) {
+        *known = fresh;
+    } else {
+        if (foreign_.size() == foreign_.capacity()) foreign_.clear();
+        foreign_.push_back(fresh);
+    }
+    FixedVector<GrantHeld, voters_max> held;
+    for (const ForeignGrant& one : foreign_) {
+        if (one.voters == fresh.voters) held.push_back(one.grant);
+    }
+    kept_ = later(kept_, granted_by_quorum(held, fresh.voters));
 }
 
 /// What this node grants to itself is as new as can be.
@@ -71,20 +107,8 @@ FixedVector<GrantHeld, voters_max> Lease::grants(const ClockSample& now) const {
     return grants;
 }
 
-/// The latest instant such that a lease quorum has granted beats sent at or after it.
 std::optional<ClockSample> Lease::anchor(const ClockSample& now) const {
-    if (voters_.empty()) return std::nullopt;
-    const FixedVector<GrantHeld, voters_max> held = grants(now);
-    const std::size_t needed = lease_quorum(voters_.size());
-    std::optional<ClockSample> latest;
-    for (const GrantHeld& grant : held) {
-        const auto as_new = [&](const GrantHeld& other) {
-            return grant.sent && other.sent && other.sent->now >= grant.sent->now;
-        };
-        const auto blockers = std::count_if(held.begin(), held.end(), as_new);
-        if (static_cast<std::size_t>(blockers) >= needed) latest = later(latest, grant.sent);
-    }
-    return latest;
+    return voters_.empty() ? std::nullopt : granted_by_quorum(grants(now), voters_);
 }
 
 Duration LeaseEnd::remaining(const ClockSample& now) const {

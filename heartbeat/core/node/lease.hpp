@@ -6,6 +6,9 @@
 // after it: so many that the others are no majority, and cannot condemn without them
 // (docs/internals/safety.md).
 //
+// A node that has missed a change of the voters also counts a lease quorum of any other set, if
+// each of its grants names that set.
+//
 // A grant is a statement about the past, so a delayed or repeated one only makes a lease shorter.
 // The daemon and the simulator read only their own lease here: a node knows the others' leases from
 // its ledger.
@@ -110,6 +113,13 @@ class Lease {
     FixedVector<GrantHeld, voters_max> grants(const ClockSample& now) const;
 
  private:
+    /// A voter's newest grant among voters that are not this node's.
+    struct ForeignGrant {
+        GrantHeld grant;
+        VoterSet voters;
+    };
+
+    void count_foreign(const ForeignGrant& fresh);
     std::optional<ClockSample> anchor(const ClockSample& now) const;
 
     MemberId self_;
@@ -120,6 +130,7 @@ class Lease {
     bool grants_ = false;
     LeaseEnd inherited_;
     std::array<std::optional<ClockSample>, voters_max> newest_{};  ///< by index in voters_
+    FixedVector<ForeignGrant, 2 * voters_max> foreign_;
     std::optional<ClockSample> kept_;  ///< the lease from earlier voters or grants
 };
 

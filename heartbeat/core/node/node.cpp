@@ -24,6 +24,7 @@ Node::Node(const ClusterConfig& cluster, const Identity& identity, Instant now)
       self_since_(now),
       inquorate_until_(now),
       rejoin_grace_until_(now),
+      has_started_at_boot_(identity.session.value == 1),
       next_wake_(schedule_.due()) {
     INQUEST_ASSERT(identity.incarnation.value >= 1 && identity.session.value >= 1);
     for (std::size_t index = 0; index < roster_.size(); ++index) {
@@ -55,7 +56,7 @@ void Node::on(const Wake& wake, Instant now, Actions& out) {
     judge_paths(now, out);
     write_own_view(now);
     // Who is about to leave has no vote any more, and must not act on the way out.
-    if (!gate_.is_stalled(now) && !leaving_) {
+    if (may_judge(now) && !leaving_) {
         judge_verdicts(now, out);
         judge_reach(now);
         emit_proposals(now, out);

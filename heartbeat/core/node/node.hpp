@@ -87,6 +87,8 @@ class Node {
     double loss_from(PathId path, MemberId peer) const;
     /// This node's right to run guarded VMs, as of its last wake.
     const Lease& lease() const { return lease_; }
+    /// For the next daemon of this boot.
+    const Stopwatches& stopwatches() const { return stopwatches_; }
     /// As of its last wake.
     Reachability reachability() const;
     RunningVms guests() const { return guests_; }
@@ -123,11 +125,15 @@ class Node {
         std::optional<Instant> partitioned_since;  ///< found partitioned, without a break
         std::optional<Instant> fenced_at;          ///< when its receipt was committed
         VoterReachability voter_reachability{};
-        bool discards_grants = false;             ///< it uses other voters or another key
+        bool discards_grants = false;             ///< it uses another key
+        bool lacks_own_vote = false;              ///< it has missed a change, and cannot bridge it
         std::optional<Grant> last_grant{};        ///< the newest that this daemon has sent
         Stopwatch since_grant{};                  ///< since it sent that grant, or since `met`
         std::optional<Instant> powered_off_at{};  ///< since when its receipt is a power-off
         bool has_outlived_power_off = false;
+        /// For each path, when its view last showed a third node there that this node could not
+        /// hear.
+        std::array<Instant, paths_max> heard_another_at{};
         Instant left_at{};                    ///< last found to have said goodbye
         Instant awaited_until{};              ///< it has not been heard since a long loss of quorum
         std::optional<Instant> hung_since{};  ///< its pulse stopped, and nothing has stirred since
@@ -172,6 +178,9 @@ class Node {
                               Instant now, Actions& out) const;
     void report_old_incarnation(std::size_t index, const Beat& beat, Instant now, Actions& out);
     void stalled(Duration stall, Instant now, Actions& out);
+    bool is_long_unheard(const Peer& peer, Instant now) const;
+    bool may_judge(Instant now) const;
+    bool is_missed_by_witness(std::size_t index, Instant now) const;
     void report_ability_to_testify(Instant now, Actions& out);
     void judge_paths(Instant now, Actions& out);
     void write_own_view(Instant now);
@@ -309,6 +318,7 @@ class Node {
     Instant inquorate_since_ = never;  ///< `never` while it has a quorum
     Reconnection reconnection_;
     bool ever_heard_anyone_ = false;
+    bool has_started_at_boot_;  ///< as a member, so its peers may be booting too
     bool leaving_ = false;
     bool abstention_reported_ = false;  ///< "cannot testify" has been reported
     Stalls stalls_;

@@ -95,7 +95,8 @@ Duration Node::gap_before(std::size_t index, const BeatHeard& heard) const {
         const bool is_direct = beat.via == no_member_id && path == heard.path.value;
         if (is_direct && reconnection_.is_awaited(heard.arrived))
             return heard.arrived - detector->last_arrival();
-        const Duration silence = heard.arrived - sides_[path].last_heard_anyone;
+        const Duration silence = heard.arrived - std::max(sides_[path].last_heard_anyone,
+                                                          peers_[index].heard_another_at[path]);
         if (silence < 2 * timing_.beat_interval) return {};
         // A member that was briefly silent on all paths has returned itself, not its network.
         const auto shows_return = [&](std::size_t member) {
@@ -103,13 +104,9 @@ Duration Node::gap_before(std::size_t index, const BeatHeard& heard) const {
             return peer.heard_since ? heard.arrived - *peer.heard_since >= 2 * limits_.limit
                                     : heard.arrived - peer.silent_from >= silence / 2;
         };
-        if (!is_direct) {
-            const std::vector<std::size_t> members = heard_again(beat, view, roster_, path);
-            return std::ranges::any_of(members, shows_return) ? silence : Duration{};
-        }
-        const bool was_only_here = heard.arrived - view.received < silence / 2 &&
-                                   shows(view, roster_.self(), path, fresh_cell);
-        return was_only_here ? Duration{} : silence;
+        if (is_direct) return silence;
+        const std::vector<std::size_t> members = heard_again(beat, view, roster_, path);
+        return std::ranges::any_of(members, shows_return) ? silence : Duration{};
     };
     Duration longest{};
     for (std::size_t path = 0; path < roster_.path_count(); ++path)
@@ -135,6 +132,11 @@ void Node::accept(std::size_t index, const BeatHeard& heard, Instant now) {
     peers_[index].refused_incarnation = {};
     const Instant arrived = std::min(heard.arrived, now);
     matrix_.heard(index, heard.beat, arrived);
+    for (std::size_t path = 0; path < roster_.path_count(); ++path) {
+        if (arrived - sides_[path].last_heard_anyone >= 2 * timing_.beat_interval &&
+            shows(matrix_.view(index), roster_.self(), path, fresh_cell))
+            peers_[index].heard_another_at[path] = arrived;
+    }
     if (matrix_.view(index).of[roster_.self()].made)
         peers_[index].evidence.on_beat_lists_us(now);
     else
@@ -146,9 +148,9 @@ void Node::accept(std::size_t index, const BeatHeard& heard, Instant now) {
         relays_.heard(index, heard.beat, arrived);
     const bool is_direct = heard.beat.via == no_member_id;
     const VoterSet& voters = heard.beat.voter_set;
-    const bool accepts_voters = voters.empty() || voters == ledger_.voters ||
-                                bridges(heard.beat.sender, voters, ledger_.voters);
-    peers_[index].discards_grants = (is_direct && heard.retired_key) || !accepts_voters;
+    peers_[index].lacks_own_vote = !voters.empty() && voters != ledger_.voters &&
+                                   !bridges(heard.beat.sender, voters, ledger_.voters);
+    peers_[index].discards_grants = is_direct && heard.retired_key;
     if (!is_direct) return;
     note_end_of_isolation(arrived);
     LocalSide& side = sides_[heard.path.value];
@@ -281,8 +283,30 @@ void Node::on(const ConnectionClosed& closed, Instant now, Actions&) {
     peers_[*index].evidence.connection_closed(closed.path, std::min(closed.when, now));
 }
 
+/// True if this node's stalls cannot explain the peer's silence.
+bool Node::is_long_unheard(const Peer& peer, Instant now) const {
+    const Instant heard = peer.evidence.last_beat().value_or(peer.met);
+    return now - std::max(heard, gate_.watches_since()) >= 3 * limits_.limit;
+}
+
+/// A node that keeps waking late cannot wait for a clean interval. It judges whenever its stalls
+/// hide no peer.
+bool Node::may_judge(Instant now) const {
+    if (!gate_.is_stalled(now)) return true;
+    if (!gate_.cannot_testify() || gate_.watches_since() == now) return false;
+    for (std::size_t index = 0; index < peers_.size(); ++index) {
+        const PeerObservation& own = matrix_.view(roster_.self()).of[index];
+        const bool is_heard = own.testimony == Testimony::hears || own.relayed;
+        if (index != roster_.self() && roster_.joined(index) && !is_heard &&
+            !is_long_unheard(peers_[index], now))
+            return false;
+    }
+    return true;
+}
+
 void Node::stalled(Duration stall, Instant now, Actions& out) {
     for (Peer& peer : peers_) {
+        if (is_long_unheard(peer, now)) continue;
         peer.evidence.extend(stall, now);
         // A sign of life counts for one path limit, so a shorter stall cannot hide it.
         if (stall >= limits_.limit) peer.hung_since.reset();
@@ -313,13 +337,32 @@ void Node::report_ability_to_testify(Instant now, Actions& out) {
     out.push_back(std::move(change));
 }
 
+/// True if a member that this node has heard for a while has known the peer, and now misses it. A
+/// newcomer or a restarted daemon then need not wait for a slow boot of that peer.
+bool Node::is_missed_by_witness(std::size_t index, Instant now) const {
+    if (has_started_at_boot_) return false;
+    for (std::size_t witness = 0; witness < peers_.size(); ++witness) {
+        if (witness == index || witness == roster_.self() || !matrix_.current(witness, now))
+            continue;
+        if (now - peers_[witness].evidence.first_heard() >= 2 * limits_.limit &&
+            matrix_.view(witness).of[index].incarnation != Incarnation{} &&
+            matrix_.says(witness, index, Incarnation{}, now) == Testimony::silent)
+            return true;
+    }
+    return false;
+}
+
 void Node::judge_paths(Instant now, Actions& out) {
-    const PeerEvidence::BlindPeriods blind_periods{gate_.is_stalled(now), rejoin_grace_until_};
+    if (!roster_.joined(roster_.self())) has_started_at_boot_ = false;
     for (std::size_t index = 0; index < peers_.size(); ++index) {
         if (index == roster_.self()) continue;
         PeerEvidence& evidence = peers_[index].evidence;
         const FixedVector<PathStatus, paths_max> before = evidence.cells();
-        evidence.judge(now, sides_, blind_periods);
+        evidence.judge(
+            now, sides_,
+            {.is_stalled = gate_.is_stalled(now) && !is_long_unheard(peers_[index], now),
+             .rejoin_grace_until = rejoin_grace_until_,
+             .skips_boot_grace = !evidence.ever_heard() && is_missed_by_witness(index, now)});
         for (std::size_t path = 0; path < before.size(); ++path) {
             const PathStatus& status = evidence.path(path).status;
             if (status.state == before[path].state) continue;

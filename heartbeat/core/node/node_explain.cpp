@@ -48,6 +48,7 @@ class FaultList {
 
     std::vector<std::string> sentences() const {
         std::vector<std::string> lines;
+        lines.reserve(entries_.size());
         for (const Entry& entry : entries_) {
             lines.push_back(entry.paths.empty() ? entry.fault
                                                 : entry.fault + " on " + listing(entry.paths));

@@ -52,7 +52,10 @@ void Node::on(const PoisonPillSeen& update, Instant now, Actions&) {
     next_wake_ = std::min(next_wake_, now);
 }
 
-void Node::on(const LeaseInherited& inherited, Instant, Actions&) { lease_.inherit(inherited.end); }
+void Node::on(const LeaseInherited& inherited, Instant, Actions&) {
+    lease_.inherit(inherited.end);
+    stopwatches_ = inherited.stopwatches;
+}
 
 /// Uses the shortest lease length that may apply. A condemned node never lengthens its lease: that
 /// would extend earlier grants, whose expiry other members may have waited for.

@@ -8,6 +8,12 @@
 namespace inquest {
 namespace {
 
+/// An owner gets this long after its lease to end its guests. A longer watchdog protects a host
+/// that stands still, and must not delay the fencing of one that has no lease.
+Duration guests_end_within(const Timing& timing) {
+    return std::min<Duration>(timing.watchdog, 10s);
+}
+
 bool gets_direct_beats(const PeerObservation& made) {
     return !made.left &&
            (made.testimony == Testimony::hears || made.testimony == Testimony::doubts);
@@ -31,6 +37,20 @@ Incarnation boot_in_views(const Matrix& matrix, const Roster& roster, std::size_
     return newest;
 }
 
+/// An observer that does not testify, as while its daemon restarts, reports no cut.
+void add_view(const Matrix& matrix, const Roster& roster, std::size_t observer, Instant now,
+              Reachability& all) {
+    all.running.push_back(roster.id(observer));
+    const View& view = matrix.view(observer);
+    for (std::size_t peer = 0; peer < roster.size(); ++peer) {
+        const PeerObservation& made = view.of[peer];
+        const bool is_cut = made.testimony == Testimony::silent ||
+                            (made.testimony == Testimony::none && made.relayed);
+        if (is_cut && peer != observer && matrix.current(peer, now))
+            all.cuts.emplace_back(roster.id(observer), roster.id(peer));
+    }
+}
+
 }  // namespace
 
 /// VMs belong to the boot that the ledger knows. Beats of a later one renew no lease of it.
@@ -45,15 +65,17 @@ VoterReachability::Directions Node::directions(std::size_t index, MemberId voter
                                                Instant now) const {
     const auto at = roster_.index_of(voter);
     if (!at) return {in_doubt, in_doubt};
-    if (*at == index) return {true, true};
-    const auto speaks = [&](std::size_t observer) {
-        return matrix_.current(observer, now) && !matrix_.view(observer).stalled;
+    if (*at == index) return {true, !peers_[index].lacks_own_vote};
+    const auto speaks = [&](std::size_t observer, const PeerObservation& made) {
+        const bool is_clear = gets_beats(made) || made.testimony == Testimony::silent;
+        return matrix_.current(observer, now) && (!matrix_.view(observer).stalled || is_clear);
     };
     const PeerObservation& of_peer = matrix_.view(*at).of[index];
     const PeerObservation& of_voter = matrix_.view(index).of[*at];
-    return {
-        speaks(*at) ? gets_beats(of_peer) && is_agreed_boot(index, of_peer.incarnation) : in_doubt,
-        speaks(index) ? gets_beats(of_voter) && !peers_[index].discards_grants : in_doubt};
+    return {speaks(*at, of_peer) ? gets_beats(of_peer) && is_agreed_boot(index, of_peer.incarnation)
+                                 : in_doubt,
+            speaks(index, of_voter) ? gets_beats(of_voter) && !peers_[index].discards_grants
+                                    : in_doubt};
 }
 
 /// Only time that this node has watched, with a quorum, counts against a peer.
@@ -92,7 +114,7 @@ Instant Node::unreachable_deadline(const Peer& peer) const {
     const Instant given_up =
         std::min(after(reached, timing_.lease), after(running, timing_.unrenewed_limit()));
     const Instant booted = peer.evidence.ever_heard() ? peer.evidence.first_heard() : peer.met;
-    return std::max({after(given_up, timing_.watchdog), after(reached, limits_.condemn),
+    return std::max({after(given_up, guests_end_within(timing_)), after(reached, limits_.condemn),
                      after(booted, timing_.boot_grace), peer.awaited_until});
 }
 
@@ -118,7 +140,7 @@ std::optional<Explanation> Node::explain_reach(std::size_t index, Instant now) c
     const Duration limit =
         peer.verdict == Verdict::left ? timing_.lease : timing_.unrenewed_limit();
     leaf.rule = fmt::format("a node that owns guarded VMs is condemned after {} without a grant",
-                            format_duration(limit + timing_.watchdog));
+                            format_duration(limit + guests_end_within(timing_)));
     return leaf;
 }
 
@@ -134,18 +156,16 @@ Reachability Node::reachability() const {
     if (is_agreed_boot(roster_.self(), identity_.incarnation))
         all.heard_by_any.push_back(identity_.self);
     for (std::size_t index = 0; index < peers_.size(); ++index) {
+        if (matrix_.current(index, woke_)) add_view(matrix_, roster_, index, woke_, all);
         if (index == roster_.self()) continue;
         const bool beats_arrive = gets_direct_beats(matrix_.view(roster_.self()).of[index]);
-        // While its daemon restarts, a peer does not testify.
-        if (beats_arrive && matrix_.view(index).of[roster_.self()].testimony != Testimony::silent)
-            all.direct.push_back(roster_.id(index));
         const Incarnation heard_boot = gate_.is_stalled(woke_)
                                            ? boot_in_views(matrix_, roster_, index, woke_)
                                            : heard_incarnation(index);
         if (heard_boot != Incarnation{} && is_agreed_boot(index, heard_boot))
             all.heard_by_any.push_back(roster_.id(index));
-        // A node that keeps stalling has outdated verdicts, but it still receives beats.
-        if (gate_.cannot_testify()) {
+        // A node that keeps stalling may have outdated verdicts, but it still receives beats.
+        if (gate_.cannot_testify() && reach_judged_ != woke_) {
             if (beats_arrive) all.heard.push_back(roster_.id(index));
             continue;
         }

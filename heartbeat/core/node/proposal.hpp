@@ -12,6 +12,8 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <utility>
+#include <vector>
 
 namespace inquest {
 
@@ -86,8 +88,10 @@ struct Reachability {
     FixedVector<MemberId, members_max> stranded{};
     /// A network has just returned, and storage clients may not have reconnected yet.
     bool awaits_reconnection = false;
-    /// Members that exchange heartbeats with this node both ways, so that grants need no relay.
-    FixedVector<MemberId, members_max> direct{};
+    /// Members whose heartbeats arrive, if only by relay; this node included.
+    FixedVector<MemberId, members_max> running{};
+    /// Among those: the first does not get the heartbeats of the second without a relay.
+    std::vector<std::pair<MemberId, MemberId>> cuts{};
     /// Members that any member of this partition hears, this node included. A later boot than the
     /// ledger's does not count. While this node stalls, the current views stand in for verdicts.
     FixedVector<MemberId, members_max> heard_by_any{};

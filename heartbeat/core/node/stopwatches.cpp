@@ -5,11 +5,14 @@
 namespace inquest {
 
 void Stopwatches::update_from(const LedgerView& update) {
-    FixedVector<Running, members_max> wanted;
+    All wanted;
     for (const KnownCondemnation& known : update.condemned) {
-        // The receipt of a cut may be taken back.
-        if (!awaits_receipt(known.stage) && known.receipt != Receipt::storage_cut) continue;
         const Running* running = find(known.index);
+        // A restarted daemon may have forgotten the commit. The receipt of a cut may be taken back.
+        const bool is_inherited =
+            running != nullptr && known.stage == KnownCondemnation::Stage::appended;
+        if (!is_inherited && !awaits_receipt(known.stage) && known.receipt != Receipt::storage_cut)
+            continue;
         wanted.push_back(running != nullptr ? *running : Running{known.index, {}});
     }
     running_ = wanted;

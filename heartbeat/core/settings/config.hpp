@@ -36,7 +36,7 @@ struct Timing {
     static constexpr Timing fast() { return {10ms, 40ms, 400ms, 10s, 2s, 1s, 5s, 500ms, 50ms}; }
 
     /// `inquest init` founds with these: a restart of a host's networking takes up to 10 s.
-    static constexpr Timing founding() { return {.condemn_after = 10s}; }
+    static constexpr Timing founding() { return {.condemn_after = 10s, .watchdog = 23s}; }
 
     /// Waking later than this is a stall: evidence that came meanwhile may be missing.
     constexpr Duration stall_limit() const { return beat_interval / 2; }

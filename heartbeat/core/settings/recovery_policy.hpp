@@ -41,9 +41,9 @@ inline constexpr Duration storage_timeout_max = std::chrono::hours(1);
 
 struct RecoveryPolicy {
     OnStorageLoss on_storage_loss = OnStorageLoss::report;  ///< unless the VM has its own
-    /// A disk counts as lost after this time. Shorter: a multipath switch restarts VMs. Longer: so
-    /// is each outage.
-    Duration storage_timeout = std::chrono::seconds(20);
+    /// A disk counts as lost after this time. Shorter: a stall that would have passed costs a
+    /// host. Longer: so is each outage.
+    Duration storage_timeout = std::chrono::seconds(60);
     /// A host with hung storage may be fenced although unguarded VMs run there.
     bool fence_unguarded = false;
     OnNetworkLoss on_network_loss = OnNetworkLoss::report;  ///< unless the VM has its own

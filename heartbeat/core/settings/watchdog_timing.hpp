@@ -29,8 +29,13 @@ constexpr Duration reset_within(Duration timeout, Duration reset_time,
     return 2 * behind + 2 * timeout + reset_time;
 }
 
-/// How often to feed: three may be late.
-constexpr Duration feed_interval(Duration timeout) { return timeout / 4; }
+/// A stall may begin just before a feed, so a host outlasts its timeout less this interval.
+inline constexpr Duration feed_interval_max = std::chrono::seconds(1);
+
+/// How often to feed: at least three may be late.
+constexpr Duration feed_interval(Duration timeout) {
+    return std::min(timeout / 4, feed_interval_max);
+}
 
 static_assert(device_timeout(std::chrono::seconds(10), reset_time_default) ==
               std::chrono::seconds(4));

@@ -190,6 +190,16 @@ void Control::write_apart(const Handle& client, LongReply reply) {
 /// The event log supplies the events up to now. Later ones come through report().
 void Control::begin_reading(const Handle& client, const wire::Request& request) {
     if (client->reader != 0) return part(client);
+    const auto follows = [&](const Handle& one) {
+        return one->following && one->callers == client->callers;
+    };
+    if (request.follow == wire::Follow::yes &&
+        std::ranges::count_if(clients_, follows) >= followers_max)
+        return post(client, wire::to_text(wire::ErrorReply{
+                                {"the events cannot be followed",
+                                 std::to_string(followers_max) + " programs follow them already",
+                                 "end those that you do not need: see `pgrep -af follow`"},
+                                wire::Exit::failed}));
     client->reader = ++last_reader_;
     client->following = request.follow == wire::Follow::yes;
     Question question{.reader = client->reader, .since = {}, .rest = {}};

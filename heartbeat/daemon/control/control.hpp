@@ -35,9 +35,10 @@ namespace inquest::daemon {
 class Control {
  public:
     using Callers = service::Callers;
-    static constexpr std::ptrdiff_t clients_max = 16;   ///< of one user on the read-only socket
-    static constexpr std::ptrdiff_t readers_max = 128;  ///< on each socket
-    static constexpr std::size_t outbox_max = 16384;    ///< messages for one client
+    static constexpr std::ptrdiff_t clients_max = 16;    ///< of one user on the read-only socket
+    static constexpr std::ptrdiff_t readers_max = 128;   ///< on each socket
+    static constexpr std::ptrdiff_t followers_max = 96;  ///< of those, so that commands find room
+    static constexpr std::size_t outbox_max = 16384;     ///< messages for one client
 
     struct Answers {
         /// The one reply to a request that is not `events`.

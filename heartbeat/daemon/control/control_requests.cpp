@@ -72,7 +72,7 @@ std::string ControlRequests::override_veto(const std::string& name, const std::s
     const ClusterState* state = runner == nullptr ? nullptr : &runner->agreement().state();
     const GuardedVm* vm = state == nullptr ? nullptr : state->vms.vm(std::string_view(name));
     if (vm == nullptr || !is_owned(*state, *vm))
-        return refused("no node owns it", "see `inquest explain " + shell_word(name) + "`");
+        return refused("no node owns it", "see `inquest explain " + shell_name(name) + "`");
     if (vm->owner->member != self_) {
         const AgreedMember* owner = state->member(vm->owner->member);
         const std::string node = owner == nullptr ? "another node" : owner->name;

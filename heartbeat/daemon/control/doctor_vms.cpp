@@ -20,7 +20,7 @@ void check_ownerless(const GuardedVm& vm, const wire::VmStatus& seen, api::Check
         return;
     checks.push_back(
         api::Check{"vm " + vm.name, api::Check::warning, "it runs here but has no owner",
-                   "`inquest vm guard " + shell_word(vm.name) + "` here assigns it to this node"});
+                   "`inquest vm guard " + shell_name(vm.name) + "` here assigns it to this node"});
 }
 
 void check_storage_access(const AgreementRunner& runner, api::Checks& checks) {

@@ -31,8 +31,7 @@ std::optional<std::string> power_on_claim(const ClusterState& state, const Agree
         return step.stage == PowerOn::Stage::done ? "it has been powered on, and has not booted yet"
                                                   : "it is being powered on";
     }
-    if (!member.condemnation || member.condemnation->receipt != Receipt::power_off)
-        return std::nullopt;
+    if (!was_switched_off(member)) return std::nullopt;
     const std::string_view why = why_stays_off(state, member, wall_seconds);
     if (why.empty()) return "it is powered on again once all fence orders have ended";
     return fmt::format("it stays off, because {}; `inquest fence on {}` powers it on", why,

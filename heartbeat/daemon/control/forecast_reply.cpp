@@ -185,7 +185,8 @@ api::NodeForecast node_forecast(const forecast::NodeForecast& node) {
 forecast::Inputs forecast_inputs(const ReplyContext& k, const ClusterState& state) {
     if (k.membership.runner() == nullptr) return {};
     return {node_inputs(k), probe_inputs(k), vm_inputs(k, state),
-            k.guard == nullptr ? CorosyncWait{} : k.guard->corosync_wait};
+            k.guard == nullptr ? CorosyncWait{} : k.guard->corosync_wait,
+            k.guard == nullptr ? default_starts_at_once : k.guard->starts_at_once};
 }
 
 void add_forecast(const ClusterState& state, const placement::Hosts& hosts, forecast::Inputs inputs,

@@ -3,6 +3,7 @@
 #include "heartbeat/core/cluster/contradiction_rules.hpp"
 #include "heartbeat/core/cluster/fence_planning.hpp"
 #include "heartbeat/core/cluster/fence_story.hpp"
+#include "heartbeat/core/cluster/power_on_rules.hpp"
 #include "heartbeat/core/cluster/token_rules.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/core/node/lease.hpp"
@@ -61,6 +62,16 @@ bool is_fencing(const ClusterState& state, const AgreedMember& member) {
     return stands.attempts < usable || (stands.attempts == usable && awaits_device(stands));
 }
 
+std::string stays_off(const AgreedMember& member, const ReplyContext& k) {
+    if (!was_switched_off(member)) return "";
+    if (may_be_powered_on(member))
+        return member.power_on->stage == PowerOn::Stage::failed
+                   ? "its power-on has failed: " + member.power_on->why
+                   : "";
+    return std::string(why_stays_off(k.membership.runner()->agreement().state(), member,
+                                     k.clocks.realtime / std::chrono::seconds(1)));
+}
+
 /// The member's committed condemnation; nothing if it has none.
 std::optional<api::CondemnedState> condemned(MemberId id, const ReplyContext& k) {
     if (!k.membership.follows_ledger()) return std::nullopt;
@@ -84,7 +95,8 @@ std::optional<api::CondemnedState> condemned(MemberId id, const ReplyContext& k)
         .person = stands.user,
         .wished_by = stands.requested_by,
         .switched_by = switched_by(k.membership.runner()->agreement().state(), *member),
-        .is_fencing = is_fencing(k.membership.runner()->agreement().state(), *member)};
+        .is_fencing = is_fencing(k.membership.runner()->agreement().state(), *member),
+        .stays_off = stays_off(*member, k)};
 }
 
 /// True while a fence order against the member's last boot may still act.

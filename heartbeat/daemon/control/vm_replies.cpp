@@ -85,9 +85,9 @@ std::vector<api::VmFinding> findings(const guests::VmOverview& picture, const Gu
 /// As this node is wired, and only where the VM's policy promises a remedy.
 void add_unwatched(const ClusterState& state, const GuardedVm& vm, const forecast::VmInput& input,
                    const std::string& self, std::vector<api::VmFinding>& all) {
-    const auto remedy = [&](const char* better, const char* option) {
-        return fmt::format("{}, or accept that with `inquest vm guard {} {} report`", better,
-                           shell_word(vm.name), option);
+    const auto remedy = [&](const char* better, const std::string& option) {
+        return fmt::format("{}, or accept that with `inquest vm guard {}`", better,
+                           shell_name(vm.name, "", option + " report"));
     };
     if (!input.unwatched_uplink.empty() && on_network_loss(state, vm) != OnNetworkLoss::report)
         all.push_back({.kind = "uplink-unwatched",

@@ -109,6 +109,9 @@ std::optional<std::string> AgreementRunner::error() const {
             "this node's ledger comes from another machine, so it does not vote until a "
             "coordinator or all voters have answered; it waits for {}",
             listing(awaited));
+    if (agreement_.is_slow_to_load_keys(identity_.self))
+        return "its bus has not loaded the new key, so key changes and removals wait: if that "
+               "lasts, restart inquestd";
     if (agreement_.awaits_rise() && agreement_.follows_coordinator() && !agreement_.coordinates())
         return fmt::format(
             "the cluster still follows the rules of release {}, so this node starts and fences "

@@ -85,7 +85,8 @@ FollowedFiles::FollowedFiles(const std::filesystem::path& etc, std::filesystem::
       keys_{config::keys_path(etc), files::Readers::owner},
       state_(std::move(state)),
       run_(std::move(run)),
-      complain_(std::move(complain)) {}
+      complain_(std::move(complain)),
+      writing_(run_, "inquestd", "cannot write its keys or settings") {}
 
 FollowedFiles::~FollowedFiles() { thread_.join(); }
 
@@ -177,7 +178,14 @@ void FollowedFiles::end_recovery() {
     boost::asio::post(thread_, [this] { daemon::end_recovery(state_); });
 }
 
+void FollowedFiles::end_failure() {
+    boost::asio::post(thread_, [this] {
+        if (!has_failed_) writing_.succeed();
+    });
+}
+
 void FollowedFiles::fail(const Error& problem) {
+    writing_.fail(problem.message);
     has_failed_ = true;
     complain_(problem.message);
 }

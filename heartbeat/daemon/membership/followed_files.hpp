@@ -9,6 +9,7 @@
 #pragma once
 
 #include "heartbeat/base/error.hpp"
+#include "heartbeat/base/files/failed_step.hpp"
 #include "heartbeat/base/files/whole_file.hpp"
 #include "heartbeat/core/cluster/cluster_state.hpp"
 #include "heartbeat/wire/bytes/seal.hpp"
@@ -62,6 +63,8 @@ class FollowedFiles {
     bool behind() const { return behind_; }
     /// True if a write has failed since the last call.
     bool take_failure() { return has_failed_.exchange(false); }
+    /// Ends the health item of a failed write.
+    void end_failure();
 
  private:
     struct File {
@@ -80,6 +83,7 @@ class FollowedFiles {
     std::filesystem::path state_;
     std::filesystem::path run_;
     std::function<void(std::string)> complain_;
+    files::FailedStep writing_;
     std::optional<std::uint64_t> guarded_;  ///< digest of the list that was queued last
     std::optional<inquest::Level> level_;
     std::atomic<std::uint64_t> lists_asked_{0};

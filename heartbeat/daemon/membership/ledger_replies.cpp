@@ -300,6 +300,8 @@ std::string why_members_lag(const LedgerContext& k) {
             text += fmt::format("; the state disk of {} is {}", member.name, wire::word(disk));
         else if (member.votes == Vote::no && !reached(k, member))
             text += fmt::format("; {} is not reached", member.name);
+        else if (k.runner->agreement().is_slow_to_load_keys(member.id))
+            text += fmt::format("; the bus of {} has not loaded the new key", member.name);
     }
     return text;
 }

@@ -149,7 +149,10 @@ void Membership::report_file_problem(const std::string& problem) {
 
 /// A write also fails on a healthy state disk: without descriptors, or with a full /etc.
 void Membership::retry_failed_writes() {
-    if (!files_.take_failure() || removed()) return file_problems_.clear();
+    if (!files_.take_failure() || removed()) {
+        files_.end_failure();
+        return file_problems_.clear();
+    }
     write_files_again();
     if (runner_->agreement().is_caught_up()) verify_files();
     retry_timer_.set(read_clocks().now + write_retry_interval);

@@ -57,8 +57,9 @@ GuardClient::Callbacks GuardLink::callbacks() {
                 },
             .vote_needed =
                 [this] {
-                    return membership_.runner()->vm_view().is_another_stopping(self_,
-                                                                               read_clocks().now);
+                    const auto& runner = *membership_.runner();
+                    return runner.vm_view().is_another_stopping(
+                        self_, runner.agreement().vm_hosts(), read_clocks().now);
                 }};
 }
 

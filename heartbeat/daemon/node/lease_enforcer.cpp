@@ -60,6 +60,7 @@ void LeaseEnforcer::save_lease() {
         self != nullptr && self->condemnation && watchdog_.guests() != RunningVms::some;
     watchdog_.lease_file().write(gives_up ? LeaseEnd{}
                                           : core_.node().lease().ending(read_clocks().reading()));
+    watchdog_.lease_file().write(core_.node().stopwatches());
 }
 
 void LeaseEnforcer::close_watchdog_if_safe(bool is_removed, bool has_guard) {

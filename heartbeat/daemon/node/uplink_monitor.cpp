@@ -164,11 +164,11 @@ void UplinkMonitor::listen_on_lost_vlans(std::vector<Observed>& all, Instant now
     std::erase_if(suspect_vlans_, [&](const auto& one) { return !places.contains(one.first); });
 }
 
-/// Judges those of the `used` cards that bear a path which is silent for this node alone.
+/// Judges those of the `used` cards that bear a path which may be silent by this node's fault.
 std::map<netmon::LinkIndex, guests::Uplink> UplinkMonitor::judge_silent_cards(
     const std::set<netmon::LinkIndex>& used, Instant now) {
     const Roster& roster = parts_.node.roster();
-    std::map<netmon::LinkIndex, guests::Uplink> judged;
+    std::map<netmon::LinkIndex, guests::Uplink> judged, unproven;
     std::set<PortListener::Place> places;
     for (std::size_t position = 0; position < roster.path_count() && !used.empty(); ++position) {
         const PathId path(static_cast<std::uint8_t>(position));
@@ -179,6 +179,11 @@ std::map<netmon::LinkIndex, guests::Uplink> UplinkMonitor::judge_silent_cards(
         const auto cards = parts_.links.uplink_of(link->name).cards;
         for (const netmon::Link* card : cards) {
             if (!used.contains(card->index) || judged.contains(card->index)) continue;
+            if (silence == guests::OwnSilence::unclear) {
+                unproven.emplace(card->index, guests::Uplink{.state = guests::Uplink::State::good,
+                                                             .is_unproven = true});
+                continue;
+            }
             const PortListener::Place place = listening_place(parts_.links, path, *card);
             places.insert(place);
             SuspectCard& suspect = suspect_cards_.try_emplace(place, place).first->second;
@@ -197,6 +202,7 @@ std::map<netmon::LinkIndex, guests::Uplink> UplinkMonitor::judge_silent_cards(
         }
     }
     std::erase_if(suspect_cards_, [&](const auto& one) { return !places.contains(one.first); });
+    judged.merge(unproven);
     return judged;
 }
 
@@ -215,12 +221,18 @@ void UplinkMonitor::follow_paths(std::vector<Observed>& all, Instant now) {
     const auto is_mending = [&](const netmon::Link* card) {
         return judged.at(card->index).is_mending;
     };
+    const auto is_unproven = [&](const netmon::Link* card) {
+        return judged.contains(card->index) && judged.at(card->index).is_unproven;
+    };
     for (Observed& link : all) {
+        link.uplink.is_unproven = std::ranges::any_of(link.cards, is_unproven);
         if (link.cards.empty() || std::ranges::count(link.cards, State::good, state_of_card) > 0)
             continue;
         if (std::ranges::count(link.cards, State::unknown, state_of_card) == 0)
             link.uplink = judged.at(link.cards.front()->index);
-        else if (link.uplink.state == State::good || std::ranges::any_of(link.cards, is_mending))
+        else if (std::ranges::any_of(link.cards, is_mending))
+            link.uplink = {.is_mending = true};
+        else if (link.uplink.state == State::good)
             link.uplink = {};
     }
 }

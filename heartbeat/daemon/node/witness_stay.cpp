@@ -5,6 +5,7 @@
 #include "heartbeat/guests/shutdown_report.hpp"
 
 #include <chrono>
+#include <string>
 #include <utility>
 
 namespace inquest::daemon {
@@ -18,25 +19,33 @@ WitnessStay::WitnessStay(boost::asio::io_context& io, Membership& membership, Jo
         return;
     }
     // A restart sends the same signal as a shutdown. The heartbeats go on while systemd answers.
-    is_stopping_ = std::async(std::launch::async, [] {
-        return service::output_of({"systemctl", "is-system-running"}, std::chrono::seconds(5))
-            .text.starts_with("stopping");
-    });
+    answer_ = std::async(std::launch::async, ask_systemd);
     check_soon();
+}
+
+WitnessStay::Stop WitnessStay::ask_systemd() {
+    constexpr std::chrono::seconds timeout(5);
+    const std::string state = service::output_of({"systemctl", "is-system-running"}, timeout).text;
+    if (!state.starts_with("stopping")) return Stop::daemon;
+    const std::string jobs = service::output_of({"systemctl", "list-jobs", "--full"}, timeout).text;
+    const bool reboots = jobs.find("reboot.target") != std::string::npos ||
+                         jobs.find("kexec.target") != std::string::npos;
+    return reboots ? Stop::reboot : Stop::power_off;
 }
 
 bool WitnessStay::stays() {
     const Instant now = read_clocks().now;
-    if (is_stopping_.valid()) {
-        if (is_stopping_.wait_for(Duration::zero()) != std::future_status::ready) return true;
-        if (!is_stopping_.get()) return false;
+    if (answer_.valid()) {
+        if (answer_.wait_for(Duration::zero()) != std::future_status::ready) return true;
+        stop_ = answer_.get();
+        if (stop_ == Stop::daemon) return false;
         began_ = now;
     }
     const AgreedMember* self = membership_.own_member();
     if (self == nullptr) return false;
     const agreement::Agreement& agreed = membership_.runner()->agreement();
-    const auto report =
-        guests::witness_report(agreed.state(), self->id, agreed.vm_hosts(), now - began_);
+    const auto report = guests::witness_report(agreed.state(), self->id, agreed.vm_hosts(),
+                                               {now - began_, stop_ == Stop::reboot});
     if (!report) return false;
     membership_.announce(*report);
     journal_.notify("EXTEND_TIMEOUT_USEC=20000000");

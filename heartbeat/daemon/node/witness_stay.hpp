@@ -8,6 +8,7 @@
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/steady_timer.hpp>
 
+#include <cstdint>
 #include <functional>
 #include <future>
 
@@ -20,6 +21,9 @@ class WitnessStay {
                 std::function<void()> leave);
 
  private:
+    enum class Stop : std::uint8_t { daemon, power_off, reboot };
+
+    static Stop ask_systemd();
     bool stays();
     void check_soon();
 
@@ -27,7 +31,8 @@ class WitnessStay {
     Journal& journal_;
     std::function<void()> leave_;
     boost::asio::steady_timer timer_;
-    std::future<bool> is_stopping_;  ///< valid until systemd's answer is read
+    std::future<Stop> answer_;  ///< valid until it is read
+    Stop stop_ = Stop::daemon;
     Instant began_{};
 };
 

@@ -6,9 +6,9 @@
 #include "heartbeat/base/service/log_line.hpp"
 #include "heartbeat/base/shortage.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
-#include "heartbeat/core/settings/watchdog_timing.hpp"
 #include "heartbeat/daemon/supervisor/lease_file.hpp"
 #include "heartbeat/daemon/supervisor/supervisor_line.hpp"
+#include "heartbeat/watchdog/drivers.hpp"
 #include "heartbeat/wire/bytes/digest.hpp"
 #include "heartbeat/wire/bytes/keys.hpp"
 #include "heartbeat/wire/local/guard_line.hpp"
@@ -82,7 +82,7 @@ class Holder {
     /// the reason true until the feed is done, so this feed is never a late one.
     void cover_for_daemon() {
         const Instant now = read_clocks().now;
-        const Duration interval = feed_interval(held_.device.told.timeout);
+        const Duration interval = watchdog::feed_interval_of(held_.device.told);
         const LeaseEnd last = lease_.last_lease();
         // Only time that this process has watched counts: the whole machine may have stood still.
         const bool has_watched = now - std::exchange(looked_at_, now) < missed_look;
@@ -104,7 +104,7 @@ class Holder {
         const Clocks clocks = read_clocks();
         const wire::WatchdogIsOpen& told = held_.device.told;
         const Duration hung_for = clocks.now - still_since_;
-        // The last feed may be a quarter of the timeout older, and two looks come on top.
+        // The last feed is at most a quarter of the timeout older, and two looks come on top.
         if (hung_for < std::max(told.behind, told.timeout) * 3 / 8) return;
         if (last.remaining(clocks.reading()) <= Duration::zero()) return;
         ucred peer{};
@@ -135,7 +135,7 @@ class Holder {
         const bool may_feed = is_leased || !lease_.is_enforced();
         if (may_feed && clocks.now >= feed_due_) {
             watchdog::feed_watchdog(held_.device.fd.get());
-            feed_due_ = after(clocks.now, feed_interval(held_.device.told.timeout));
+            feed_due_ = after(clocks.now, watchdog::feed_interval_of(held_.device.told));
         }
         Descriptor caller(paced(
             ::accept4(held_.listening.get(), nullptr, nullptr, SOCK_NONBLOCK | SOCK_CLOEXEC)));

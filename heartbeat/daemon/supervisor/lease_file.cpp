@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include <array>
 #include <cerrno>
 #include <cstddef>
 #include <cstring>
@@ -11,6 +12,7 @@
 #include <sys/file.h>
 #include <sys/stat.h>
 #include <unistd.h>
+#include <utility>
 
 namespace inquest::daemon {
 namespace {
@@ -70,6 +72,8 @@ bool write_record(const Descriptor& file, const LeaseRecord& record) {
 
 LeaseFile::LeaseFile(const std::filesystem::path& run, const Identity& identity)
     : file_(::open((run / lease_file_name).c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600)),
+      stopwatch_file_(
+          ::open((run / stopwatch_file_name).c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600)),
       identity_(identity),
       is_enforced_(own_record(file_, identity).waived != 1) {
     if (file_.is_open()) return;
@@ -82,6 +86,38 @@ LeaseEnd LeaseFile::inherited() const { return own_record(file_, identity_).end(
 void LeaseFile::write(const LeaseEnd& end) const {
     if (!write_record(file_, record_of(identity_, end, is_enforced_)))
         static_cast<void>(!::ftruncate(file_.get(), 0));
+}
+
+Stopwatches LeaseFile::inherited_stopwatches() const {
+    std::array<StopwatchRecord, members_max> records{};
+    const ssize_t bytes = ::pread(stopwatch_file_.get(), records.data(), sizeof records, 0);
+    if (bytes <= 0 || identity_.session.value <= 1) return {};
+    Stopwatches::All all;
+    for (std::size_t i = 0; i < static_cast<std::size_t>(bytes) / sizeof(StopwatchRecord); ++i) {
+        const StopwatchRecord& record = records[i];
+        const bool is_ours = record.member == identity_.self.value &&
+                             record.incarnation == identity_.incarnation.value &&
+                             record.boot_tag == identity_.boot_tag;
+        if (!is_ours || record.boottime_ns <= 0 || record.raw_ns <= 0) continue;
+        const ClockSample from{at(Duration(record.boottime_ns)), Duration(record.raw_ns)};
+        all.push_back({record.condemnation, Stopwatch(from)});
+    }
+    return Stopwatches(all);
+}
+
+/// The file is emptied first, so that no record mixes two stopwatches.
+void LeaseFile::write(const Stopwatches& stopwatches) {
+    std::vector<StopwatchRecord> records;
+    for (const auto& [condemnation, stopwatch] : stopwatches.running()) {
+        if (const auto& from = stopwatch.from())
+            records.push_back({identity_.self.value, identity_.incarnation.value,
+                               identity_.boot_tag, condemnation,
+                               from->now.time_since_epoch().count(), from->raw.count()});
+    }
+    if (written_ == records || ::ftruncate(stopwatch_file_.get(), 0) != 0) return;
+    const std::size_t bytes = records.size() * sizeof(StopwatchRecord);
+    if (::pwrite(stopwatch_file_.get(), records.data(), bytes, 0) == static_cast<ssize_t>(bytes))
+        written_ = std::move(records);
 }
 
 void LeaseFile::set_enforced(bool is_enforced) {

@@ -4,7 +4,6 @@
 #include "heartbeat/base/service/local_socket.hpp"
 #include "heartbeat/core/settings/duration_text.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
-#include "heartbeat/core/settings/watchdog_timing.hpp"
 #include "heartbeat/daemon/supervisor/holder.hpp"
 #include "heartbeat/watchdog/board.hpp"
 #include "heartbeat/watchdog/device.hpp"
@@ -140,7 +139,7 @@ std::optional<WatchdogOpened> WatchdogControl::take_opened() {
     // watchdog-mux must not block this thread.
     ::fcntl(fd_.get(), F_SETFL, ::fcntl(fd_.get(), F_GETFL) | O_NONBLOCK);
     accept(std::get<wire::WatchdogIsOpen>(reply->told));
-    return WatchdogOpened{feed_interval(opened_.timeout), watchdog_->reset_within};
+    return WatchdogOpened{watchdog::feed_interval_of(opened_), watchdog_->reset_within};
 }
 
 /// The terms follow from how the device was opened, whatever the configuration says now.

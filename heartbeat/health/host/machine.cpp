@@ -1,5 +1,6 @@
 #include "heartbeat/health/host/machine.hpp"
 
+#include "heartbeat/base/files/failed_step.hpp"
 #include "heartbeat/base/files/reading.hpp"
 #include "heartbeat/base/service/instance_lock.hpp"
 #include "heartbeat/base/service/shortage_watch.hpp"
@@ -125,6 +126,14 @@ void add_process_faults(std::string_view name, const fs::path& process, const st
                    fmt::format("lift the limit with `prlimit --pid {} --as=unlimited`", pid));
 }
 
+void add_failed_step(std::string_view name, const fs::path& run, Faults& faults) {
+    const auto failure = files::failed_step_of(run, name);
+    if (!failure) return;
+    faults.add("step-failed", name, fmt::format("{} {}", name, failure->what),
+               fmt::format("correct the cause; {} tries again by itself", name));
+    faults.all.back().cause = failure->cause;
+}
+
 bool is_marked_running(const fs::path& lock) {
     std::error_code error;
     return fs::file_size(lock, error) == service::held_lock_bytes;
@@ -132,7 +141,7 @@ bool is_marked_running(const fs::path& lock) {
 
 void add_daemon_faults(const fs::path& run, Faults& faults) {
     // The locks are read before and after the processes, as a daemon may start or exit meanwhile.
-    std::set<const Program*> missing;
+    std::set<const Program*> missing, running;
     for (const Program& one : programs) {
         if (!one.lock.empty() && is_marked_running(run / one.lock)) missing.insert(&one);
     }
@@ -147,8 +156,10 @@ void add_daemon_faults(const fs::path& run, Faults& faults) {
         const std::string status = proc_text(entry->path() / "status");
         if (!is_live_system_process(status, owner_of(run / program->lock))) continue;
         missing.erase(program);
+        running.insert(program);
         add_process_faults(program->name, entry->path(), status, faults);
     }
+    for (const Program* one : running) add_failed_step(one->name, run, faults);
     // With `hidepid` an ordinary user sees none of them.
     if (error || proc_text("/proc/1/comm").empty()) return;
     for (const Program* one : missing) {

@@ -1,5 +1,5 @@
 // Looks at this machine for what a daemon cannot say of itself: that it has died, stands still, or
-// has no descriptors or memory left.
+// has no descriptors or memory left. It also collects the daemons' failed background steps.
 #pragma once
 
 #include "heartbeat/api/findings.hpp"

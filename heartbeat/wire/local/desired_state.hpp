@@ -136,6 +136,8 @@ struct DesiredVm {
     bool is_claimed = false;     ///< as in GuardedVm, with the goal `stop`
     bool was_stopped = false;    ///< as in GuardedVm
     std::uint16_t priority = 0;  ///< higher ones start first
+    /// It is to stay off, and no `cluster stop` waits for it, so a backup may keep its QEMU.
+    bool may_finish_backup = false;
 
     friend bool operator==(const DesiredVm&, const DesiredVm&) = default;
 };

@@ -144,6 +144,7 @@ void fields(Pack& pack, typename Pack::template Of<DesiredVm>& vm) {
     pack.word(vm.was_stopped, truth_values);
     pack.number(vm.disks_chosen_at);
     pack.number(vm.priority);
+    pack.word(vm.may_finish_backup, truth_values);
 }
 
 template <typename Pack>
@@ -233,6 +234,9 @@ void fields(Pack& pack, typename Pack::template Of<VmService>& service) {
     past_instant(pack, service.owned_since);
     pack.optional(service.running_since, [&](auto& since) { past_instant(pack, since); });
     pack.word(service.is_healthy, truth_values);
+    if (pack.level() < 4) return;
+    pack.word(service.awaits_start_turn, truth_values);
+    pack.word(service.has_job, truth_values);
 }
 
 template <typename Pack>
@@ -241,6 +245,9 @@ void fields(Pack& pack, typename Pack::template Of<DiskFault>& fault) {
     pack.word(fault.state, disk_fault_states);
     pack.text(fault.storage, storage_name_bytes_max);
     pack.text(fault.why, guard_why_bytes_max);
+    if (pack.level() < 4) return;
+    pack.list(fault.unwritten, listed_storages_max,
+              [&](auto& name) { pack.text(name, storage_name_bytes_max); });
 }
 
 template <typename Pack>
@@ -318,6 +325,11 @@ void fields(Pack& pack, typename Pack::template Of<GuardStatus>& status) {
     if (pack.level() < 4) return;
     pack.list(status.claims, guarded_vms_max, [&](auto& vm) { pack.fixed(vm); });
     pack.list(status.unguarded, guarded_vms_max, [&](auto& vm) { pack.fixed(vm); });
+    pack.number(status.starts_at_once);
+    pack.must(status.starts_at_once > 0);
+    pack.word(status.is_hurried, truth_values);
+    pack.list(status.written, listed_storages_max,
+              [&](auto& name) { pack.text(name, storage_name_bytes_max); });
 }
 
 template <typename Pack>

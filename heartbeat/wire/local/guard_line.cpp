@@ -65,8 +65,10 @@ GuardStatus fitting(GuardStatus status, std::uint8_t) {
         for (DiskFault& fault : *faults) {
             fit(fault.storage, storage_name_bytes_max);
             fit(fault.why, guard_why_bytes_max);
+            fit(fault.unwritten, listed_storages_max, storage_name_bytes_max);
         }
     }
+    fit(status.written, listed_storages_max, storage_name_bytes_max);
     shorten(status.failures, reported_failures_max);
     for (VmFailureReport& failure : status.failures) fit(failure.why, vm_failure_why_bytes_max);
     shorten(status.disk_report.questions, disk_questions_max);

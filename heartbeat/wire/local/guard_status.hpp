@@ -9,6 +9,7 @@
 #include "heartbeat/core/cluster/vm_state.hpp"
 #include "heartbeat/core/node/running_vms.hpp"
 #include "heartbeat/core/settings/corosync_wait.hpp"
+#include "heartbeat/core/settings/parallel_starts.hpp"
 #include "heartbeat/wire/bus/disk_report.hpp"
 #include "heartbeat/wire/bus/host_error.hpp"
 #include "heartbeat/wire/bus/vm_status.hpp"
@@ -65,6 +66,8 @@ struct VmService {
     Instant owned_since{};
     std::optional<Instant> running_since{};  ///< nothing: it does not run
     bool is_healthy = false;                 ///< its last health check has passed
+    bool awaits_start_turn = false;          ///< it could start, and other starts come first
+    bool has_job = false;                    ///< a backup or another task forbids its migration
 
     friend bool operator==(const VmService&, const VmService&) = default;
 };
@@ -80,10 +83,15 @@ struct DiskFault {
     State state = State::doubtful;
     std::string storage;
     std::string why;  ///< cut to guard_why_bytes_max
+    /// Reads pass, and one of these storages holds a request of the guest. Such a fault calls for
+    /// a recovery only while other nodes write to each of them.
+    std::vector<std::string> unwritten{};
 
     friend bool operator==(const DiskFault&, const DiskFault&) = default;
 };
 inline constexpr std::size_t disk_fault_states = 3;
+/// The bound of each list of storages.
+inline constexpr std::size_t listed_storages_max = 256;
 
 /// A group of hosts outside Inquest that stops working with too few of them: corosync, Ceph's
 /// monitors, or the hosts of a Ceph pool.
@@ -126,6 +134,8 @@ struct GuardStatus {  // NOLINT(clang-analyzer-optin.performance.Padding): one f
     /// The VMs with DesiredVm::is_disk_doubted whose disks this node has just read, and whose
     /// storages it has read throughout the last storage_timeout; ascending.
     std::vector<VmUuid> readable{};
+    /// The storages of those VMs to which guests of this node have written throughout that time.
+    std::vector<std::string> written{};
     std::uint16_t unguarded_vms = 0;  ///< that run here
     std::vector<HandoverReport> handovers{};
     HostError error_kind = HostError::none;
@@ -144,6 +154,8 @@ struct GuardStatus {  // NOLINT(clang-analyzer-optin.performance.Padding): one f
     /// The VMs without an owner that have or need a QEMU here (VmAssigned::is_claim).
     std::vector<VmUuid> claims{};
     std::vector<VmUuid> unguarded{};  ///< the first guarded_vms_max of `unguarded_vms`
+    std::uint32_t starts_at_once = default_starts_at_once;  ///< at least 1
+    bool is_hurried = false;  ///< its guests need all the time that its shutdown has left
 
     friend bool operator==(const GuardStatus&, const GuardStatus&) = default;
 };

@@ -199,6 +199,7 @@ bool write_all(const std::filesystem::path& folder) {
         write(folder / "state", wire::encode(state())) &&
         write(folder / "state_blank", wire::encode(ClusterState{})) &&
         write(folder / "report", encode(Request(ProgressReport{9, 8}))) &&
+        write(folder / "loading", encode(Request(LoadingReport{9}))) &&
         write(folder / "room",
               encode(Request(ResourceReport{{.as_of = 9, .ready = true, .copies = {web}}}))) &&
         write(folder / "reply", encode(Answer(Reply{.request = RequestId(7), .term = 3}))) &&

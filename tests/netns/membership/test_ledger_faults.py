@@ -137,6 +137,10 @@ def test_a_new_key_waits_for_a_bus_that_cannot_load_it(lab: Lab) -> None:
         lab.run(leader, "inquest", "rekey", "--timeout", "3s")
         eventually(lambda: key_waits(lab, leader), "the new key is agreed")
         arms(lab, victim, verb, MEMBERS)
+        eventually(
+            lambda victim=victim: "has not loaded the new key" in ledger(lab, victim)["trouble"],
+            f"{victim} names its bus",
+        )
         expect(active_keys() == old, f"the new key waits for the bus of {victim}")
         Point(lab, victim, "inquestd", "hold before sync no-such-file").set()  # ends the fault
         eventually(lambda old=old: not active_keys() & old, "the new key is active")

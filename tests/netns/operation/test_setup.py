@@ -134,7 +134,7 @@ def test_the_files_that_the_example_gives(lab: Lab) -> None:
         (own["watchdog"], {"device": "watchdog-mux"}),
         (own["netconsole"], {"port": 7742}),
         ([agreed["timing"][key] for key in ("condemn_after", "lease", "watchdog")],
-         ["10s", "30s", "10s"]),
+         ["10s", "30s", "23s"]),
         ([(one["name"], one["fate"], one["port"]) for one in agreed["path"]],
          [("lan-a", "sw-a", 7740), ("lan-b", "sw-b", 7740)]),
         ((device["name"], device["agent"], device["secrets"], device["options"]),

@@ -80,7 +80,7 @@ def test_the_mux_counts_where_it_is_trusted(lab: Lab) -> None:
         expect("power and BMC gone" in armed.out, f"and forecasts: {armed}")
         expect(terms_of(lab, "n1") == (True, 141000), "n1 commits the time of its mux")
         timing = tomllib.loads(lab.must("n1", "inquest", "config", "show").out)["timing"]
-        expect(timing["watchdog"] == "10s", f"for itself only: {timing}")
+        expect(timing["watchdog"] == "23s", f"for itself only: {timing}")
 
         join(lab, "n3", bmc["n3"])
         expect(levels_of(lab, "n3") == ["bmc-n3"], "an untrusted mux joins without `self`")

@@ -14,10 +14,14 @@ TASKS = "cat /var/log/pve-tasks"
 ARCHIVE = "/var/lib/vz/vzdump-qemu-101"
 
 
-def power_off_during_backup(lab: Lab) -> None:
+def begin_backup(lab: Lab) -> None:
     lab.must("n1", "sh", "-ec", "touch /run/hold-backup; : >/tmp/backup")
     power.launch(lab.record(), "n1", "sh -c 'vzdump 101; echo ended $?'", "/tmp/backup")
     await_words(lab, "n1", "flock -n /run/qemu-server/101.backup true || echo held", "held")
+
+
+def power_off_during_backup(lab: Lab) -> None:
+    begin_backup(lab)
     lab.must("n1", "sh", "-ec", "echo system_powerdown | qm monitor 101")
 
 
@@ -41,6 +45,20 @@ def test_a_guest_powers_off_during_its_backup(lab: Lab) -> None:
     finish_backup(lab)
     expect_stays_off(lab)
     expect_no_failure(lab)
+
+
+@needs(nodes=2, vms=1, proxmox=True, members="ledger", slow=True)
+def test_a_backup_outlasts_a_panic_and_a_stop(lab: Lab) -> None:
+    lab.must("n1", "qm", "set", "101", "--args", "-device pvpanic")
+    guard(lab, "n1")
+    begin_backup(lab)
+    lab.must("n1", "qm", "monitor", "101", text="o /b 0x505 1")
+    await_boot(lab, "vm1", 2)
+    await_words(lab, "n2", "inquest events", "its guest panicked")
+    power.launch(lab.record(), "n2", "inquest vm stop 101", "/tmp/stop")
+    await_words(lab, "n2", "inquest vm show 101", "its backup goes on")
+    finish_backup(lab)
+    expect_stays_off(lab)
 
 
 def remove(lab: Lab, node: str, tool: str) -> None:

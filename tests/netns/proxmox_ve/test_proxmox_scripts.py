@@ -49,6 +49,17 @@ def test_a_new_vm_starts_under_the_id_of_a_destroyed_one(lab: Lab) -> None:
         expect(not ask(lab, node, "vm", "list")["vms"], "the new VM is not guarded")
 
 
+@needs(nodes=2, vms=1, proxmox=True, members="ledger")
+def test_every_node_holds_a_new_guest_back_until_it_can_start(lab: Lab) -> None:
+    """The new guest's task takes its lock within a moment of the removal."""
+    proxmox.make_container(lab.name, "vm1")
+    script(lab, "n1", "inquest vm guard 101; sleep 2")
+    power.launch(lab.record(), "n1", "pct destroy 101", "/tmp/destroy")
+    script(lab, "n2", """while grep -q '"101"' /etc/pve/.vmlist; do sleep 0.02; done; sleep 0.2
+           flock /run/lock/qemu-server/lock-101.conf test ! -e /etc/systemd/system/101.scope.d
+           """ + f"{CREATE}; qm start 101")
+
+
 @needs(bound=900, nodes=2, vms=1, proxmox=True, members="ledger", on_request=True)
 def test_a_vm_is_replaced_among_many_stopped_ones(lab: Lab) -> None:
     for vm in range(200, 230):

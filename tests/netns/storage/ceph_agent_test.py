@@ -278,6 +278,13 @@ class CephAgents(unittest.TestCase):
         self.assertEqual(spare(), [0, 0])
         groups["state_name"] = "active+clean"
         self.assertEqual(spare(), [0, 1])
+        for stuck in ("down", "incomplete", "activating", "active+recovery_unfound+degraded"):
+            groups["state_name"] = stuck
+            self.assertEqual(spare()[:2], [0, 1])
+            self.assertLessEqual(spare()[2], 0)
+            self.assertEqual(self.ask("quorums")["quorums"][2]["storages"], [])
+        groups["state_name"] = "unknown"
+        self.assertEqual(spare(), [0, 1])
         osds[2].update({"up": 0, "in": 0})
         self.assertEqual(spare(), [0, 0])
         osds[2].update({"up": 1, "in": 1})

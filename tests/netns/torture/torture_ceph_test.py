@@ -16,6 +16,7 @@ from torture_samples import (
     everywhere,
     failover,
     fenced,
+    power_cycled,
     history_of,
     migrated,
     power_cut,
@@ -35,7 +36,7 @@ def on_ceph(history: History) -> History:
 class Ceph(unittest.TestCase):
     def test_a_node_that_loses_it_must_be_fenced_and_not_too_soon(self):
         self.assertEqual(broken(on_ceph(stalled(300, LOST))), ["runs"])
-        report = judge(on_ceph(fenced(restarted(70, LOST), (160, "n1"))))
+        report = judge(on_ceph(power_cycled(restarted(70, LOST), 160, "n1")))
         self.assertEqual((report.violations, report.hosts_ended), ([], {Reason.STORAGE_HUNG: 1}))
         self.assertEqual(broken(on_ceph(fenced(restarted(20, LOST), (110, "n1")))), ["no-harm"])
 
@@ -54,7 +55,7 @@ class Ceph(unittest.TestCase):
         self.assertEqual(broken(on_ceph(fenced(restarted(305, *two), (160, "n1")))), ["no-harm"])
 
     def test_no_fence_for_another_storage_takes_a_node_that_it_needs(self):
-        history = fenced(restarted(30, Fault(Kind.STORAGE_HANGS, "n1", 100)), (125, "n1"))
+        history = power_cycled(restarted(30, Fault(Kind.STORAGE_HANGS, "n1", 100)), 125, "n1")
         history.looks["vm2"] = migrated((0, "n2")).looks["vm1"]
         history.on_ceph = ("vm2",)
         self.assertEqual(broken(history), [])

@@ -14,7 +14,7 @@ from torture_bounds import (
     UPLINK_TIMEOUT,
 )
 from torture_circumstances import Circumstances
-from torture_harm import is_fenced_for_storage, reason_to_fence
+from torture_harm import reason_to_fence
 from torture_history import CLUSTER, By, Kind, Migration, PowerLoss
 from torture_remedies import hung_guests
 from torture_report import Reason, Report
@@ -78,16 +78,20 @@ def judge_power_ons(truth: Circumstances, report: Report) -> None:
 
 
 def may_return(truth: Circumstances, loss: PowerLoss) -> bool:
-    """It is the host's first fence, and not for its storage. No run lasts a day."""
+    """It is the host's first fence, or has cut off a boot. No run lasts a day."""
     fences = [p for p in truth.history.power_losses if p.node == loss.node and p.by is By.FENCE]
-    is_first = loss in fences and loss.time == min(fence.time for fence in fences)
-    return is_first and not is_fenced_for_storage(truth, loss)
+    boots = (at for at, node in truth.history.boots if node == loss.node)
+    # The host was off, and so condemned, before that boot.
+    was_off = reason_to_fence(truth, loss) in (Reason.HOST_LOST_POWER, Reason.HOST_ENDED)
+    has_hit_boot = was_off and any(0 <= loss.time - at <= ORDER_TAKES for at in boots)
+    return loss in fences and (has_hit_boot or loss.time == min(fence.time for fence in fences))
 
 
 def power_on_due(truth: Circumstances, loss: PowerLoss) -> float | None:
     """When the cluster must have booted the host again. None: the manual does not promise that."""
     history = truth.history
-    if not may_return(truth, loss) or reason_to_fence(truth, loss) is not Reason.CONDEMNED:
+    promised = (Reason.CONDEMNED, Reason.STORAGE_HUNG)
+    if not may_return(truth, loss) or reason_to_fence(truth, loss) not in promised:
         return None
     due = loss.time + history.settings.restart_grace + POWER_ON_PAUSE + MAY_LAG + STARTING_TAKES
     due += history.settings.cut_timeout

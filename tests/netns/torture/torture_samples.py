@@ -106,3 +106,9 @@ def everywhere(kind: Kind, begin: float, end: float) -> list[Fault]:
 
 def fenced(history: History, *losses: tuple[float, str]) -> History:
     return replace(history, power_losses=[PowerLoss(at, node, By.FENCE) for at, node in losses])
+
+
+def power_cycled(history: History, at: float, node: str) -> History:
+    """The cluster fences the host, and powers it on again."""
+    ons = [(at + 25, node)]
+    return replace(fenced(history, (at, node)), power_ons=ons, boots=ons)

@@ -15,6 +15,7 @@ from torture_samples import (
     everywhere,
     failover,
     fenced,
+    power_cycled,
     history_of,
     migrated,
     on_share,
@@ -70,7 +71,7 @@ class Storage(unittest.TestCase):
         self.assertEqual(broken(stalled(120, *hangs)), ["runs"])
 
     def test_only_a_long_hang_is_a_reason_to_fence(self):
-        history = fenced(restarted(30, HANGS), (125, "n1"))
+        history = power_cycled(restarted(30, HANGS), 125, "n1")
         self.assertEqual(judge(history).hosts_ended, {Reason.STORAGE_HUNG: 1})
         self.assertEqual(broken(history), [])
         self.assertEqual(broken(fenced(restarted(20, HANGS), (115, "n1"))), ["no-harm"])
@@ -83,7 +84,7 @@ class Storage(unittest.TestCase):
 
     def test_a_healthy_guest_leaves_live_before_the_fence(self):
         def with_neighbour(neighbour: History) -> History:
-            history = fenced(restarted(35, HANGS), (130, "n1"))
+            history = power_cycled(restarted(35, HANGS), 130, "n1")
             history.looks["vm2"] = neighbour.looks["vm1"]
             return history
 
@@ -297,10 +298,21 @@ class PowerOn(unittest.TestCase):
         history.power_losses.append(PowerLoss(135, "n3", By.TORTURE))
         self.assertEqual(broken(history), [])
 
-    def test_a_host_that_was_found_off_or_lost_its_storage_stays_off(self):
+    def test_a_host_that_was_found_off_stays_off(self):
         self.assertEqual(broken(self.powered(power_cut(20), "n1", 140)), [HELPS])
+
+    def test_a_host_that_was_fenced_for_its_storage_returns(self):
         hung = fenced(restarted(30, HANGS), (125, "n1"))
-        self.assertEqual(broken(self.powered(hung, "n1", 150)), [HELPS])
+        self.assertEqual(broken(self.powered(hung, "n1", 150)), [])
+        self.assertEqual(broken(hung), [HELPS])
+
+    def test_a_host_that_was_cut_off_in_its_boot_may_return_a_second_time(self):
+        history = self.powered(self.silent_at(100, 450), "n3", 120, 470)
+        history = replace(history, boots=[*history.boots, (445.0, "n3")])
+        self.assertEqual(broken(history), [HELPS], "it was not off before that boot")
+        history = with_faults(history, Fault(Kind.OFF, "n3", 430, 445))
+        history.power_losses.append(PowerLoss(430, "n3", By.TORTURE))
+        self.assertEqual(broken(history), [])
 
 
 class Wishes(unittest.TestCase):

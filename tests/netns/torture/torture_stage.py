@@ -16,8 +16,11 @@ from service_lab import add_card, add_guest_network, put_on_share, set_recovery
 RESTART_WINDOW = 60
 HEALTH_TIMEOUT = 15
 AFTER_TIMEOUT = 40
-#: What `inquest setup` proposes.
-RECOVERY = 'on_storage_loss = "recover"\non_network_loss = "recover"\npower_on = true'
+#: What `inquest setup` proposes, with a shorter storage_timeout.
+RECOVERY = """on_storage_loss = "recover"
+storage_timeout = "20s"
+on_network_loss = "recover"
+power_on = true"""
 CHECK = "/etc/inquest/check"
 #: It fails whenever the guest does not tick, so Inquest has to find out whose fault that is.
 CHECK_TEXT = f"""#!/bin/sh

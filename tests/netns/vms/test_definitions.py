@@ -329,6 +329,17 @@ def test_edits_are_kept(lab: Lab) -> None:
 
 
 @needs(**CLUSTER)
+def test_a_start_right_after_an_edit_keeps_it(lab: Lab) -> None:
+    start_guarded(lab, "n1", "vm1")
+    lab.must("n1", "inquest", "vm", "guard", "vm1", "--prefer", "n2")
+    lab.must("n1", "inquest", "vm", "stop", "vm1")
+    edit = "virsh -c qemu:///system setmaxmem vm1 48M --config"
+    lab.must("n1", "sh", "-ec", edit + "; inquest vm start vm1")
+    info = must(lab, host_of(lab, "vm1"), "dominfo", "vm1")
+    expect("49152" in info, f"it has the new memory: {info}")
+
+
+@needs(**CLUSTER)
 def test_an_adopted_edit_holds_no_start(lab: Lab) -> None:
     guard_on_file(lab)
     lab.must("n1", "inquest", "vm", "stop", "vm1")

@@ -311,7 +311,8 @@ def test_libvirt_that_refuses_the_guard(lab: Lab) -> None:
             await_trouble(inquestd, "libvirt is unreachable: ")
             already = len(calls)
             time.sleep(5)
-            expect(0 < len(calls) - already <= 10, f"once a second, not {len(calls) - already}")
+            # The count of a guest's writes connects too, every ten seconds.
+            expect(0 < len(calls) - already <= 10 + 1, f"once a second, not {len(calls) - already}")
 
         restart_libvirtd(lab, "n1")
         eventually(lambda: inquestd.presence.guests == "some", "all is well again")

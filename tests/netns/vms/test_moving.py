@@ -4,6 +4,7 @@ time two."""
 from __future__ import annotations
 
 import signal
+import time
 from collections.abc import Callable
 
 import pytest
@@ -41,6 +42,25 @@ def survives(lab: Lab, what: str, fault: Callable[[str, str], None]) -> None:
     await_all(lab, "alive")
 
 
+def at_switchover(lab: Lab, debugger_command: str) -> None:
+    """Lets the migration from n3 to n1 go on, and stops QEMU as it leaves the state `active`."""
+    qemu = lab.must("n3", "cat", f"/run/libvirt/qemu/{GUEST}.pid").out.strip()
+    lab.must("n3", "rm", "-f", "/run/gdb-attached")
+    steps = (
+        "handle all nostop noprint pass",
+        "break *migrate_set_state if $esi == 4",
+        "shell touch /run/gdb-attached",
+        "continue",
+        debugger_command,
+    )
+    options = [word for step in steps for word in ("-ex", step)]
+    debugger = Running(lab, "n3", ("gdb", "-nx", "-batch", "-p", qemu, *options))
+    eventually(lambda: lab.run("n3", "test", "-e", "/run/gdb-attached").code == 0, "gdb waits")
+    lab.must("n1", "nft", "delete table inet trickle")
+    hit = debugger.ended()
+    expect("Breakpoint 1," in hit.out, f"QEMU has come to the switchover: {hit}")
+
+
 @pytest.mark.smoke
 @needs(**CLUSTER, bound=420.0)
 def test_a_guest_moves_as_it_runs(lab: Lab) -> None:
@@ -61,24 +81,40 @@ def test_an_abort_that_qemu_misses_resumes_the_guest(lab: Lab) -> None:
     begin(lab)
     before = last_tick(lab.name, GUEST)
     move = half_way(lab, "n3", "n1", "n2")
-    qemu = lab.must("n3", "cat", f"/run/libvirt/qemu/{GUEST}.pid").out.strip()
-    steps = (
-        "handle all nostop noprint pass",
-        "break *migrate_set_state if $esi == 4",
-        "shell touch /run/gdb-attached",
-        "continue",
-        "set *(int *)$rdi = 2",
-    )
-    options = [word for step in steps for word in ("-ex", step)]
-    debugger = Running(lab, "n3", ("gdb", "-nx", "-batch", "-p", qemu, *options))
-    eventually(lambda: lab.run("n3", "test", "-e", "/run/gdb-attached").code == 0, "gdb waits")
-    lab.must("n1", "nft", "delete table inet trickle")
-    hit = debugger.ended()
-    expect("Breakpoint 1," in hit.out, f"QEMU has come to the switchover: {hit}")
+    at_switchover(lab, "set *(int *)$rdi = 2")
     stays(lab, 3.0, lambda: "running" in virsh(lab, "n3", "domstate", GUEST).out, "and hangs")
     lab.must("n2", "inquest", "vm", "move", GUEST, "--cancel")
     move.ended()
     expect(runs_once(lab) == "n3", "the guest runs on where it was")
+    expect(last_tick(lab.name, GUEST).nonce == before.nonce, "as it was")
+
+
+@needs(**CLUSTER, bound=900.0, on_request=True)
+def test_a_job_that_libvirt_never_ends_is_woken(lab: Lab) -> None:
+    """An abort waits in QEMU's monitor as the switchover begins. libvirt sticks only if the guest
+    resumes at once, so the test tries until it does."""
+
+    def has_job() -> bool:
+        return "Unbounded" in virsh(lab, "n3", "domjobinfo", GUEST).out
+
+    begin(lab)
+    before = last_tick(lab.name, GUEST)
+    abort = f"shell virsh -c qemu:///system domjobabort {GUEST} >/dev/null 2>&1 & sleep 4"
+    for _ in range(12):
+        move = half_way(lab, "n3", "n1", "n2")
+        at_switchover(lab, abort)
+        time.sleep(5)
+        is_stuck = has_job() and "running" in virsh(lab, "n3", "domstate", GUEST).out
+        lab.run("n2", "inquest", "vm", "move", GUEST, "--cancel", "--timeout", "1s")
+        eventually(lambda: not has_job(), "the guard ends the job", 60.0)
+        move.ended()
+        if is_stuck:
+            break
+        lab.must("n2", "inquest", "vm", "move", GUEST, "n3")
+    else:
+        pytest.skip("this libvirt has ended every aborted job")
+    lab.must("n2", "inquest", "vm", "move", GUEST, "n1")
+    expect(runs_once(lab) == "n1", "the guest can move again")
     expect(last_tick(lab.name, GUEST).nonce == before.nonce, "as it was")
 
 
@@ -151,6 +187,7 @@ def test_a_drain_says_that_its_node_was_lost(lab: Lab) -> None:
     answer = drain.ended()
     said = answer.out + answer.err
     expect("n3 was lost during the drain" in said and "has handed over" not in said, f"{answer}")
+    expect(answer.code == 3, f"the exit code says so: {answer}")
     expect(runs_once(lab) != "n3", "the VM is recovered")
 
 

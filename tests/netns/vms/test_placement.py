@@ -12,6 +12,7 @@ from console import Line
 from fault_points import Running
 from guests import await_boot, expect_no_twins, hosts, ticks
 from lab_steps.moving import TRICKLE, come_in
+from lab_steps.output import await_words
 from lab_steps.setup import scripted
 from laboratory import Lab
 from sshd import Sshd
@@ -237,10 +238,20 @@ def test_rebalance_moves_a_guest_live_and_all_are_unguarded(lab: Lab) -> None:
     ssh = Sshd(lab)
     ssh.stop("n2")
     said = lab.run("n1", "inquest", "vm", "unguard", "--all")
-    expect(said.code == 1 and "it failed for vm1:" in said.err, f"n2 is not reached: {said}")
+    expect(said.code == 1 and "it failed for vm1 on n2:" in said.err, f"n2 is not reached: {said}")
     ssh.start("n2")
     expect(ask(lab, "n1", "vm", "unguard", "--all") == {"vms": ["vm1"]}, "now it is")
     expect(ask(lab, "n2", "vm", "list")["vms"] == [], "no VM is guarded")
     expect_at(lab, "vm1", "n2")
     expect_at(lab, "vm2", "n1")
     expect_no_twins(lab)
+
+
+@needs(**CLUSTER)
+def test_unguarding_all_names_a_lost_owner(lab: Lab) -> None:
+    guard(lab, "n2", "vm1", 16)
+    lab.must("n1", "inquest", "disarm")
+    lab.kill("n2")
+    await_words(lab, "n1", "inquest status", "lost")
+    said = lab.run("n1", "inquest", "vm", "unguard", "--all")
+    expect(said.code == 1 and "n2 is silent" in said.err, f"it names the node: {said}")

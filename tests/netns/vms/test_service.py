@@ -19,7 +19,7 @@ from check import events, eventually, expect, needs, stays, verdicts
 from chores import findings, shown
 from guests import await_boot, expect_no_twins, hosts, start_guarded, ticks
 from laboratory import Lab
-from service_lab import fail_reads, guard_on_share, mend_reads, set_recovery
+from service_lab import fail_reads, guard_on_share, mend_reads, set_recovery, writes_held
 
 CLUSTER: dict[str, Any] = {"nodes": 3, "members": "ledger"}
 TIMEOUT = 10  # the shortest storage_timeout
@@ -77,7 +77,7 @@ def test_a_hung_storage_costs_its_host_only_where_that_helps(lab: Lab) -> None:
     expect(ticks(lab, "vm2", 10), "the healthy guest runs")
     expect(await_boot(lab, "vm2", 1), "it has migrated, and was not restarted")
     explained = " ".join(lab.run("n2", "inquest", "explain", "n1").out.split())
-    expect("it was fenced for its storage" in explained, f"explain says why it is off: {explained}")
+    expect("recovery.power_on is not set" in explained, f"explain says why it is off: {explained}")
     expect_no_twins(lab)
 
 
@@ -115,7 +115,7 @@ def recover_from_errors(lab: Lab, name: str) -> None:
 @needs(**CLUSTER, vms=1)
 def test_a_policy_that_acts_on_storage_alone(lab: Lab) -> None:
     guard_on_share(lab, "n1", "vm1")
-    set_recovery(lab, 'on_storage_loss = "recover"')
+    set_recovery(lab, 'on_storage_loss = "recover"\nstorage_timeout = "20s"')
     said = " ".join(lab.run("n1", "inquest", "doctor").out.split())
     expect("only reports lost uplinks;" in said, f"doctor names what is left: {said}")
     shown = lab.must("n1", "inquest", "config", "show").out
@@ -147,6 +147,32 @@ def test_io_errors_cost_no_boot_while_the_host_cannot_be_fenced(lab: Lab) -> Non
     mend_reads(lab, "n1")
     eventually(lambda: ticks(lab, "vm1"), "the guest goes on")
     await_boot(lab, "vm1", 1)
+
+
+def recover_from_held_writes(lab: Lab, name: str) -> None:
+    guard_on_share(lab, "n1", "vm1")
+    set_recovery(lab, f'on_storage_loss = "recover"\nstorage_timeout = "{TIMEOUT}s"')
+    await_evidence(lab)
+    with writes_held(lab, "n1"):
+        eventually(lambda: "vm-storage-lost" in lab.run("n2", "inquest", "health").out,
+                   "health reports the VM")
+        stays(lab, TIMEOUT, lambda: guarding.switched_off(lab.name), "no other node writes there")
+        guard_on_share(lab, "n2", "vm2")
+        eventually(lambda: guarding.switched_off(lab.name), "a host is fenced", 120,
+                   seen=lambda: findings(lab, "n2", name))
+        await_boot(lab, "vm1", 2, bound=120)
+        expect([node for _, node in guarding.switched_off(lab.name)] == ["n1"], "n1 is fenced")
+    expect_no_twins(lab)
+
+
+@needs(**CLUSTER, vms=2, nas=True, bound=300.0)
+def test_held_writes_cost_their_host_once_another_writes(lab: Lab) -> None:
+    recover_from_held_writes(lab, "vm1")
+
+
+@needs(**CLUSTER, vms=2, nas=True, proxmox=True, bound=300.0)
+def test_held_writes_cost_their_host_on_proxmox(lab: Lab) -> None:
+    recover_from_held_writes(lab, "101")
 
 
 @needs(**CLUSTER, vms=1, ceph="apart", bound=420.0)

@@ -45,7 +45,7 @@ constexpr std::string_view word(Downtime downtime) {
         case Downtime::not_asked: return "nobody has allowed the remedy";
         case Downtime::host_needed: return "its host cannot be spared";
         case Downtime::migration: return "a migration takes its time";
-        case Downtime::held_writes: return "the storage holds writes and answers reads";
+        case Downtime::held_writes: return "no guest shows that held writes would pass elsewhere";
         case Downtime::stale_watch: return "Ceph still counts a dead client";
         case Downtime::move_limit: return "three moves within an hour";
         case Downtime::going_down: return "the cluster goes down";

@@ -59,7 +59,7 @@ void CauseOracle::judge(const World& world, const ClusterState& state, const Con
     const bool holds =
         machine.awake(world.now()) && machine.lease_remaining(world.now()) > Duration::zero();
     if (said.cause == Cause::no_lease && holds &&
-        world.now() - leased_[place].since > state.timing.watchdog)
+        world.now() - leased_[place].since > std::min<Duration>(state.timing.watchdog, 10s))
         violations_.push_back({world.now(), "leased-is-not-condemned",
                                name + " has its lease renewed, and is condemned for having none"});
 }

@@ -227,6 +227,12 @@ void Circumstances::power_reported(const World& world, const FenceWork& work,
     }
 }
 
+void Circumstances::fencing(const World& world, const FenceWork& work) {
+    if (world.vms() > 0 && work.order.device.proves == FenceProof::power &&
+        world.host(work.target).is_switched_on())
+        hosts_[work.target].was_switched_off = true;
+}
+
 void Circumstances::unfencing(const World& world, const StorageWork& work) {
     follow_boot(world, work.target);
     hosts_[work.target].is_unfenced = world.fences().takes(work.target) < work.order.device.timeout;
@@ -250,6 +256,7 @@ void Circumstances::sampled(const World& world) {
         follow_heartbeats(world, host);
         follow_lease(world, host);
         follow_power(world, host);
+        follow_power_on(world, host);
         const Guard* guard = world.host(host).guard();
         if (is_in_quorum(host) && guard != nullptr && guard->runs() &&
             !guard->hypervisor().hangs(world.now()))
@@ -310,7 +317,7 @@ bool Circumstances::is_working(const World& world, std::size_t host) const {
     const AgreedMember* member = state_.member(machine.self());
     return machine.is_member() && machine.awake(world.now()) && member != nullptr &&
            member->join_state == AgreedMember::JoinState::joined && machine.told().may_send_beats &&
-           machine.leaves_at() == end_of_time && machine.lag() < state_.timing.stall_limit();
+           machine.leaves_at() == end_of_time && machine.lag() <= state_.timing.path_limit / 2;
 }
 
 bool Circumstances::cooperate(const World& world, std::size_t a, std::size_t b) const {
@@ -363,6 +370,36 @@ void Circumstances::find_quorum(const World& world) {
     }
 }
 
+/// The manual promises a power-on after a host's first failure, if a person has asked for that.
+void Circumstances::follow_power_on(const World& world, std::size_t host) {
+    // Longer than open orders last, and the pause after them.
+    constexpr Duration power_on_takes = 3min;
+    OfHost& known = hosts_[host];
+    const AgreedMember* member = state_.member(world.host(host).self());
+    bool is_due = known.was_switched_off && has_quorum_ && state_.level >= 5 &&
+                  state_.armed == Armed::yes && state_.recovery && state_.recovery->power_on &&
+                  member != nullptr && member->maintenance == Maintenance::off &&
+                  member->failures.size() < 2 && !member->power_on && member->condemnation &&
+                  member->condemnation->receipt == Receipt::power_off &&
+                  member->condemnation->requested_by.empty();
+    for (std::size_t asker = 0; is_due && asker < hosts_.size(); ++asker) {
+        is_due = !is_in_quorum(asker) || std::ranges::all_of(state_.devices, [&](const auto& one) {
+            return device_works(world, asker, host, one);
+        });
+    }
+    if (!is_due) known.power_on_hindered = world.now();
+    known.is_left_off = known.is_left_off || world.now() - known.power_on_hindered > power_on_takes;
+}
+
+bool Circumstances::lacks_host_left_off(const World& world) const {
+    const auto count = [&](const auto& is_it) {
+        return static_cast<std::size_t>(std::ranges::count_if(voters_, is_it));
+    };
+    const std::size_t working = count([&](std::size_t host) { return is_working(world, host); });
+    const std::size_t left_off = count([&](std::size_t host) { return at(host).is_left_off; });
+    return 2 * working <= state_.votes() && 2 * (working + left_off) > state_.votes();
+}
+
 Moment Circumstances::others_returned(std::size_t host) const {
     const Moment last = std::ranges::max_element(hosts_, {}, &OfHost::returned)->returned;
     return last > at(host).last_in_quorum ? last : Moment{};
@@ -391,7 +428,8 @@ Duration deafness_borne(const Timing& timing) {
 }
 
 /// A voter hears the host directly, or through members that relay heartbeats and their grants.
-bool Circumstances::reaches_grantors(const World& world, std::size_t host) const {
+bool Circumstances::reaches_grantors(const World& world, std::size_t host,
+                                     const Nodes& without) const {
     const auto relays = [&](std::size_t one) {
         return one == host || (world.host(one).is_member() && world.host(one).awake(world.now()));
     };
@@ -401,6 +439,7 @@ bool Circumstances::reaches_grantors(const World& world, std::size_t host) const
         if (!relays(near)) continue;
         for (std::size_t far = 0; far < hosts_.size(); ++far) {
             if (std::ranges::count(connected, far) > 0 || !world.host(far).runs()) continue;
+            if (std::ranges::count(without, far) > 0) continue;
             const auto passes = near == host ? may_hear : may_relay;
             if (passes(world, near, far) && passes(world, far, near)) connected.push_back(far);
         }

@@ -24,15 +24,20 @@ class Circumstances : public Watcher {
     void applied(const World& world, std::size_t host) override;
     void agreed(const World& world, std::size_t host, const agreement::Action& action) override;
     void power_reported(const World& world, const FenceWork& work, agreement::Power power) override;
+    void fencing(const World& world, const FenceWork& work) override;
     void unfencing(const World& world, const StorageWork& work) override;
 
     /// The newest state that any member has applied.
     const ClusterState& state() const { return state_; }
     /// Does a majority of the voters run, write its disks, and reach each other?
     bool has_quorum() const { return has_quorum_; }
+    /// Would there be one with the hosts that the cluster has switched off, and could have powered
+    /// on long ago?
+    bool lacks_host_left_off(const World& world) const;
     /// Since when the host has worked with such a majority; nothing: it does not.
     std::optional<Moment> in_quorum_since(std::size_t host) const { return at(host).in_quorum; }
     bool is_in_quorum(std::size_t host) const { return at(host).in_quorum.has_value(); }
+    Moment last_in_quorum(std::size_t host) const { return at(host).last_in_quorum; }
     /// The last time at which a host returned to the quorum, after an absence that was as long as
     /// a switch's reboot, and that this host has outlasted.
     Moment others_returned(std::size_t host) const;
@@ -41,7 +46,7 @@ class Circumstances : public Watcher {
     /// Can a message of the bus from one host reach the other?
     bool reports_to(const World& world, std::size_t from, std::size_t to) const;
     /// Can heartbeats go to and from so many voters that the others cannot condemn it?
-    bool reaches_grantors(const World& world, std::size_t host) const;
+    bool reaches_grantors(const World& world, std::size_t host, const Nodes& without = {}) const;
     /// The last moment at which its lease may rightly have been over.
     Moment lease_lapsed(std::size_t host) const { return at(host).lease_lapsed; }
     /// When the end of its lease last moved on.
@@ -99,6 +104,9 @@ class Circumstances : public Watcher {
         Moment daemon_started{};
         Moment last_powered{};
         bool has_answered_off = false;
+        bool was_switched_off = false;  ///< by a fence device
+        bool is_left_off = false;
+        Moment power_on_hindered{};
         Moment booted{};
         std::uint64_t index_at_boot = 0;
         std::uint32_t run = 0;
@@ -129,6 +137,7 @@ class Circumstances : public Watcher {
     void follow_heartbeats(const World& world, std::size_t host);
     void follow_lease(const World& world, std::size_t host);
     void follow_power(const World& world, std::size_t host);
+    void follow_power_on(const World& world, std::size_t host);
     bool is_working(const World& world, std::size_t host) const;
     bool cooperate(const World& world, std::size_t a, std::size_t b) const;
 

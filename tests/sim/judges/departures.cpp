@@ -11,6 +11,12 @@ using namespace std::chrono_literals;
 /// A failover, or the end of a lease, follows its fault within this time.
 constexpr Duration fault_settles_in = 65s;
 
+/// The manual lets a reboot wait this long for another one.
+constexpr Duration reboot_awaited_for = 10min;
+
+/// The manual gives a silent voter 15 s.
+constexpr Duration silence_awaited_for = 14s;
+
 constexpr std::array orderly_verbs{
     Verb::start,         Verb::shutdown,   Verb::reboot,     Verb::proxmox,
     Verb::container,     Verb::recovery,   Verb::vm_guard,   Verb::vm_start,
@@ -37,7 +43,16 @@ void Departures::sampled(const World& world) {
     if (world.vms() == 0) return;
     bool is_any_leaving = false;
     for (std::size_t host = 0; host < world.size(); ++host) {
-        if (world.host(host).shutdown() == Host::Shutdown::none) continue;
+        const Host& machine = world.host(host);
+        if (truth_.reaches_grantors(world, host)) reached_[host] = world.now();
+        if (machine.shutdown() == Host::Shutdown::none) {
+            if (machine.runs()) rebooting_.erase(host);
+            continue;
+        }
+        // The others cannot expect a host back that they have not heard leave.
+        if (leaving(host).end < world.now() && machine.shutdown() == Host::Shutdown::reboot &&
+            truth_.is_in_quorum(host))
+            rebooting_.insert(host);
         extend_to(leaving_[host], world.now());
         is_any_leaving = true;
     }
@@ -45,7 +60,8 @@ void Departures::sampled(const World& world) {
     const bool are_leases_ending = ends_leases(world), is_ceph_ending = ends_ceph(world);
     for (const GuardedVm& vm : truth_.state().vms.list) {
         const bool uses_ceph = std::ranges::any_of(guests_.images(vm.uuid), is_on_ceph);
-        if ((are_leases_ending && !may_run_on(vm)) || (is_ceph_ending && uses_ceph))
+        const bool loses_lease = are_leases_ending || hangs_on_leaving_hosts(world, vm.uuid);
+        if ((loses_lease && !may_run_on(vm)) || (is_ceph_ending && uses_ceph))
             extend_to(doomed_[vm.uuid], world.now());
     }
 }
@@ -62,18 +78,74 @@ bool Departures::stays(const World& world, std::size_t host) const {
     return machine.is_member() && truth_.lease_lapsed(host) < world.now();
 }
 
-/// Half of the votes keep a lease, since the others cannot condemn its holder.
+bool Departures::is_given_up(const World& world, std::size_t host) const {
+    const auto reached = reached_.find(host);
+    return !truth_.has_quorum() &&
+           (reached == reached_.end() || world.now() - reached->second >= silence_awaited_for);
+}
+
+bool Departures::is_expected_back(const World& world, std::size_t host, Duration within) const {
+    return rebooting_.contains(host) && world.now() < leaving(host).end + within;
+}
+
+/// Only a host that has gone counts, so two that wait for each other have no excuse. Nor has one
+/// that leaves a majority behind, and a host for its guests.
+bool Departures::follows_reboot(const World& world, std::size_t host) const {
+    const auto is_away = [&](std::size_t other) {
+        return other != host && is_expected_back(world, other, reboot_awaited_for) &&
+               (!world.host(other).runs() || world.host(other).stops_services());
+    };
+    if (!rebooting_.contains(host) || std::ranges::none_of(rebooting_, is_away)) return false;
+    std::size_t votes = 0;
+    bool has_refuge = false;
+    for (std::size_t other = 0; other < world.size(); ++other) {
+        const AgreedMember* member = truth_.state().member(world.host(other).self());
+        if (member == nullptr || !stays(world, other)) continue;
+        votes += member->votes == Vote::yes ? 1 : 0;
+        has_refuge = has_refuge ||
+                     (world.host(other).guard() != nullptr && !truth_.is_in_maintenance(*member));
+    }
+    return 2 * votes <= truth_.state().votes() || !has_refuge;
+}
+
+/// Half of the votes keep a lease, since the others cannot condemn its holder. A reboot can wait
+/// for every voter that reboots. A power-off cannot, but they can wait for it.
 bool Departures::ends_leases(const World& world) const {
     const ClusterState& state = truth_.state();
-    std::size_t staying = 0;
-    bool does_voter_leave = false;
+    Nodes voters;
     for (std::size_t host = 0; host < world.size(); ++host) {
         const AgreedMember* member = state.member(world.host(host).self());
-        if (member == nullptr || member->votes != Vote::yes) continue;
-        staying += stays(world, host) ? 1 : 0;
-        does_voter_leave = does_voter_leave || leaving(host).has(world.now());
+        if (member != nullptr && member->votes == Vote::yes) voters.push_back(host);
     }
-    return does_voter_leave && 2 * staying < state.votes();
+    return std::ranges::any_of(voters, [&](std::size_t going) {
+        const auto remains = [&](std::size_t other) {
+            if (stays(world, other) && !is_given_up(world, other)) return true;
+            if (other == going || !is_expected_back(world, other, reboot_awaited_for * 9 / 10))
+                return false;
+            const Host& machine = world.host(other);
+            return rebooting_.contains(going) || (machine.runs() && !machine.stops_services());
+        };
+        const auto remaining = static_cast<std::size_t>(std::ranges::count_if(voters, remains));
+        return leaving(going).has(world.now()) && 2 * remaining < state.votes();
+    });
+}
+
+/// Does a cut leave the VM's host too few voters but for the hosts that shut down?
+bool Departures::hangs_on_leaving_hosts(const World& world, const VmUuid& vm) const {
+    const auto host = guests_.of(vm).service.host;
+    if (!host || world.host(*host).shutdown() != Host::Shutdown::none) return false;
+    Nodes going;
+    for (const auto& [other, period] : leaving_) {
+        if (period.has(world.now())) going.push_back(other);
+    }
+    const auto keeps_lease = [&](std::size_t one) {
+        return std::ranges::count(going, one) == 0 && truth_.reaches_grantors(world, one, going);
+    };
+    if (keeps_lease(*host) || !truth_.reaches_grantors(world, *host)) return false;
+    for (std::size_t other = 0; other < world.size(); ++other) {
+        if (keeps_lease(other)) return true;
+    }
+    return false;
 }
 
 /// Ceph bears the loss of one host. Its clients can wait for one that only reboots.

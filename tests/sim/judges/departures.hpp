@@ -5,6 +5,7 @@
 #include "tests/sim/judges/guest_history.hpp"
 
 #include <map>
+#include <set>
 
 namespace inquest::sim {
 
@@ -26,6 +27,8 @@ class Departures : public Watcher {
     Period doomed(const VmUuid& vm) const {
         return doomed_.contains(vm) ? doomed_.at(vm) : Period{};
     }
+    /// Does the host reboot while another one has yet to come back from its reboot?
+    bool follows_reboot(const World& world, std::size_t host) const;
     /// Has a person said that the VM shall run on without a lease?
     bool may_run_on(const GuardedVm& vm) const;
     /// When the effects of the last fault were over; end_of_time: they may last.
@@ -33,12 +36,17 @@ class Departures : public Watcher {
 
  private:
     bool stays(const World& world, std::size_t host) const;
+    bool is_given_up(const World& world, std::size_t host) const;
+    bool is_expected_back(const World& world, std::size_t host, Duration within) const;
     bool ends_leases(const World& world) const;
+    bool hangs_on_leaving_hosts(const World& world, const VmUuid& vm) const;
     bool ends_ceph(const World& world) const;
 
     const Circumstances& truth_;
     const GuestHistory& guests_;
     std::map<std::size_t, Period> leaving_;
+    std::set<std::size_t> rebooting_;  ///< from their reboot's first moment until they are back
+    std::map<std::size_t, Moment> reached_;  ///< when it last reached the grantors of its lease
     std::map<VmUuid, Period> doomed_;
     Moment calm_from_{};
 };

@@ -27,6 +27,15 @@ constexpr Duration doubts_end_after = 10s;
 /// The definitions are libvirt's in every world, and so is this default.
 constexpr Duration default_time_to_stop = 1min;
 
+/// `word`: of a storage, as in a timeline; empty: any.
+bool has_image_on(const Host& host, const VmUuid& vm, const std::string& word) {
+    const Hypervisor::Domain* domain =
+        host.guard() == nullptr ? nullptr : host.guard()->hypervisor().active_domain(vm);
+    if (domain == nullptr || word.empty()) return domain != nullptr;
+    const auto* storage = std::ranges::find(shared_storages, word, &SharedStorage::word);
+    return std::ranges::count(domain->images, std::string(storage->name), storage_of) > 0;
+}
+
 bool reaches_a_peer(const World& world, std::size_t host, PathId path) {
     for (std::size_t peer = 0; peer < world.size(); ++peer) {
         if (peer != host && world.network().carries_migration(host, peer, path)) return true;
@@ -212,7 +221,11 @@ void GuestHistory::happened(const World& world, const Event& event) {
     }
     if (event.verb != Verb::stuck_read) return;
     for (auto& [uuid, record] : vms_) {
-        for (const std::size_t host : event.nodes) record.known.at[host].read_stuck = world.now();
+        for (const std::size_t host : event.nodes) {
+            const bool is_hit = has_image_on(world.host(host), uuid, event.word);
+            record.known.at[host].stuck_read = {world.now(),
+                                                is_hit ? world.now() + event.length : Moment{}};
+        }
     }
 }
 

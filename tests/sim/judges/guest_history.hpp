@@ -21,7 +21,7 @@ class GuestHistory : public Watcher {
         Disks disks = Disks::answer;
         Period outage{};       ///< the newest of its disks; a short break does not end it
         Period unreadable{};   ///< the newest time in which reads have hung or failed throughout
-        Moment read_stuck{};   ///< a single read of the host has begun to hang then
+        Period stuck_read{};   ///< a single read of the host hangs meanwhile
         Moment had_process{};  ///< the host had a process or a write of the VM then
         bool has_block_job = false;  ///< as its guard could last see it
     };

@@ -30,6 +30,19 @@ constexpr Duration noticing_takes = 11s;
 /// The cluster knows by then that a host has changed for the better.
 constexpr Duration settling_takes = 16s;
 
+/// A source must not give up a target that the cluster still waits for.
+Duration silence_noticed(const World& world) {
+    return std::max(noticing_takes, world.cluster().timing.condemn_after + 2s + reporting_takes);
+}
+
+/// The longest stall that a host must outlast. With the default timings the manual promises 8 s,
+/// whatever the watchdog. Otherwise it is two thirds of the timeout: 2 s with the short lease.
+Duration stall_borne(const Timing& timing) {
+    if (timing.condemn_after >= 10s && timing.lease >= 30s) return 8s;
+    const Duration timeout = std::chrono::floor<std::chrono::seconds>((timing.watchdog - 1s) / 2);
+    return std::min<Duration>(8s, timeout * 2 / 3);
+}
+
 /// Does its move allow a restart, and could the target run it?
 bool may_restart(const World& world, const GuardedVm& vm) {
     const auto target = vm.destination == no_member_id ? std::nullopt : world.place(vm.destination);
@@ -65,6 +78,7 @@ void HarmJudge::sampled(const World& world) {
     for (std::size_t host = 0; host < world.size(); ++host) {
         const Host& machine = world.host(host);
         OfHost& known = hosts_[host];
+        if (machine.is_up(world.now())) known.executed = world.now();
         const bool has_guard = machine.guard() != nullptr && machine.guard()->runs();
         known.has_lost_guard = !has_guard || (known.has_lost_guard && !machine.runs());
         // The target of a move cannot tell without its guard whether the guest has arrived.
@@ -104,7 +118,7 @@ void HarmJudge::watch_arrivals(const World& world, std::size_t host) {
         const auto source = owner_of(world, truth_.state(), *truth_.state().vms.vm(uuid));
         const auto informed = source ? truth_.in_quorum_since(*source) : std::nullopt;
         guests_[{host, uuid}].is_sent_astray =
-            informed && world.now() - std::max(in_touch, *informed) > noticing_takes;
+            informed && world.now() - std::max(in_touch, *informed) > silence_noticed(world);
     }
 }
 
@@ -221,7 +235,9 @@ bool HarmJudge::may_be_about_to_lose(const World& world, std::size_t host, const
     if (unrenewed.end < harm.ordered - ordering_takes ||
         unrenewed.end - unrenewed.begin < truth_.state().timing.condemn_after / 3)
         return false;
-    return history_.of(harm.vm).at[host].outage.end >= harm.ordered - ordering_takes ||
+    // A read that hangs is all that a host sees of a cut at first.
+    const GuestHistory::AtHost& here = history_.of(harm.vm).at[host];
+    return std::max(here.outage.end, here.stuck_read.end) >= harm.ordered - ordering_takes ||
            !hypervisor.has_disks(domain->images, world.now());
 }
 
@@ -291,7 +307,8 @@ void HarmJudge::resetting(const World& world, std::size_t host) {
     const std::string& name = host_name(world, host);
     const OfHost& known = hosts_[host];
     // No software can feed or close the watchdog of a machine that does not execute.
-    if (machine.power() == Host::Power::hung || machine.paused_until() > starved_from)
+    if (machine.power() == Host::Power::hung ||
+        world.now() - known.executed > stall_borne(world.cluster().timing))
         return book(world, HarmReason::host_stood_still, "");
     if (known.had_vm < starved_from)
         return book(world, HarmReason::no_reason,

@@ -40,6 +40,7 @@ class HarmJudge : public Watcher {
  private:
     /// The last moments at which these were true.
     struct OfHost {
+        Moment executed{};            ///< it was neither off, hung nor paused
         Moment had_vm{};              ///< it owned one, or ran one
         Moment lease_enforced{};      ///< its lease may have been over, and was in force
         Period unrenewed{};           ///< the last gap between the renewals of its lease

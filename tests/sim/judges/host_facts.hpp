@@ -15,7 +15,7 @@ inline constexpr Duration multipath_waits = std::chrono::seconds(20);
 /// The worst state among some disks. A cut by a fence device does not count here.
 enum class Disks : std::uint8_t {
     answer,
-    hold_writes,  ///< reads answer, so no host can show that it would do better
+    hold_writes,  ///< reads answer, so only the guests of other hosts can show a better one
     fail,
     hang,
 };

@@ -31,6 +31,14 @@ void LeaseOracle::heard(const World& world, std::size_t host, const BeatHeard& h
                         Moment arrived) {
     const Beat& beat = heard.beat;
     if (beat.restarting) return;  // a supervisor's beat is granted nothing
+    std::vector<Named>& named = hosts_[host].named;
+    const auto set = std::ranges::find_if(named, [&](const Named& one) {
+        return one.speaker == beat.sender && one.voters == beat.voter_set;
+    });
+    if (set == named.end())
+        named.push_back({beat.sender, beat.voter_set, world.now()});
+    else
+        set->when = world.now();
     const Receipt fresh{.host = world.host(host).self(),
                         .speaker = beat.sender,
                         .incarnation = beat.incarnation,
@@ -165,9 +173,24 @@ void LeaseOracle::woke(const World& world, std::size_t host) {
     const Moment since = std::max(dawn, world.now() - longest(machine.node().lease().length()));
     std::erase_if(known.among, [&](const Among& among) { return among.until < since; });
     if (machine.lease_remaining(world.now()) == Duration::zero() || !violations_.empty()) return;
-    const bool granted = std::any_of(
-        known.among.begin(), known.among.end(),
-        [&](const Among& among) { return has_grounds(world, host, among.voters, since); });
+    const auto grants = [&](const Among& among) {
+        return among.until >= since && has_grounds(world, host, among.voters, since);
+    };
+    // Other voters than its own count only if a lease quorum of them has named that set.
+    const auto grants_as_named = [&](const Named& set) {
+        const auto names_it = [&](const Named& one) {
+            VoterSet alone;
+            alone.push_back(one.speaker);
+            return one.voters == set.voters && one.when >= since && one.speaker != machine.self() &&
+                   std::ranges::count(set.voters, one.speaker) > 0 &&
+                   has_grounds(world, host, alone, since);
+        };
+        const auto naming = static_cast<std::size_t>(std::ranges::count_if(known.named, names_it));
+        return has_grounds(world, host, set.voters, since) &&
+               naming >= lease_quorum(set.voters.size());
+    };
+    const bool granted = std::ranges::any_of(known.among, grants) ||
+                         std::ranges::any_of(known.named, grants_as_named);
     if (granted || local < known.inherited_ends) return;
     violations_.push_back({world.now(), "lease-is-granted",
                            fmt::format("{} holds a lease, and too few voters have heard it lately",

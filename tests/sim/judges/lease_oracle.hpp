@@ -43,10 +43,17 @@ class LeaseOracle : public Watcher {
         VoterSet voters;
         Moment until;
     };
+    /// The last time that a speaker named these voters.
+    struct Named {
+        MemberId speaker;
+        VoterSet voters;
+        Moment when;
+    };
     struct Known {
         std::uint32_t run = 0;
         std::vector<Receipt> receipts;
         std::vector<Among> among;  ///< the last one is of now
+        std::vector<Named> named;  ///< by the beats that it was handed
         Incarnation boot;
         Moment booted{};  ///< when that was first seen at work
         std::uint32_t boot_tag = 0;

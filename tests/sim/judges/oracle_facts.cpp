@@ -127,8 +127,10 @@ void Facts::begin_run(const World& world, std::size_t place) {
     host.run_seen = host.run;
     host.crashed = false;
     host.begun = true;
+    host.has_joined = false;
     host.promised.reset();
     host.surely_mute_until.reset();
+    host.slept_long_until.reset();
     // How late its first wake is cannot be seen from here.
     host.may_have_slept = world.now();
     host.slept = {};
@@ -176,6 +178,8 @@ void Facts::waking(const World& world, std::size_t place) {
     // What it was told since it woke last may have made it ask for an earlier wake.
     const bool overslept = local - world.host(place).asked_for() > limit;
     if (host.promised && overslept) host.surely_mute_until = local + cluster_.timing.beat_interval;
+    if (host.promised && local - world.host(place).asked_for() >= cluster_.timing.path_limit)
+        host.slept_long_until = local;
     if (!host.promised || overslept) {
         host.may_have_slept = now;
         host.slept += local - host.woken_local;
@@ -188,6 +192,8 @@ void Facts::waking(const World& world, std::size_t place) {
 
 void Facts::woke(const World& world, std::size_t place) {
     HostFacts& host = hosts_[place];
+    const Roster& roster = world.host(place).node().roster();
+    host.has_joined = host.has_joined || !roster.joined(roster.self());
     host.promised = world.host(place).node().next_deadline();
     host.busy = *host.promised <= host.woken_local ? host.busy + 1 : 0;
 }

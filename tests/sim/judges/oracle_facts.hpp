@@ -92,12 +92,14 @@ struct HostFacts {
     // Of this run of its daemon.
     std::uint32_t run = 0;
     bool begun = false;
+    bool has_joined = false;  ///< in this run
     Moment woken{};
     Instant woken_local{};
     Instant woken_before{};
     Moment moment_before{};
     std::optional<Instant> promised;
     std::optional<Instant> surely_mute_until;  ///< it woke late, whatever its links did
+    std::optional<Instant> slept_long_until;   ///< it woke late by path_limit or more
     std::optional<Moment> may_have_slept;      ///< it may take this wake for a late one
     Duration slept{};                          ///< all that it may have slept, at most
     Instant told{};                            ///< `when` of its last transition

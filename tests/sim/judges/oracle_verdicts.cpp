@@ -19,6 +19,16 @@ constexpr Duration rounding = 1ms;
 
 double in_ms(Duration length) { return std::chrono::duration<double, std::milli>(length).count(); }
 
+/// True if the observer's late wakes may be all that there is to its accusation. Short ones do not
+/// explain a long silence, nor a partition, which rests on the testimony of others.
+bool may_be_hidden(const HostFacts& observer, std::optional<std::size_t> peer,
+                   const Transition& told, Duration path_limit) {
+    const auto is_recent = [&](Instant then) { return told.when - then < 2 * path_limit; };
+    if (!peer || (observer.slept_long_until && is_recent(*observer.slept_long_until))) return true;
+    const Ear& ear = observer.ears[*peer];
+    return told.to != "partitioned" && ear.ever && is_recent(ear.newest.when);
+}
+
 }  // namespace
 
 Duration Oracle::Memory::surely(Duration length) const {
@@ -41,7 +51,8 @@ void Oracle::Memory::judge_accusation(const World& world, std::size_t host,
                          (told.kind == Transition::Kind::verdict && told.to == "partitioned") ||
                          (told.kind == Transition::Kind::path && told.to == "silent");
     const HostFacts& of = facts.host(host);
-    if (accuses && of.surely_mute_until && told.when < *of.surely_mute_until)
+    if (accuses && of.surely_mute_until && told.when < *of.surely_mute_until &&
+        may_be_hidden(of, facts.place(told.peer), told, timing.path_limit))
         broken(world, Rule::stalled_accuses_nobody,
                fmt::format("{} woke late and said of {}: {}", name(host), told.peer, told.to));
     if ((record || loss) && world.verdict(host, host) == Verdict::isolated)
@@ -142,7 +153,9 @@ bool Oracle::Memory::mute_since(const World& world, std::size_t member, std::siz
     const bool never_heard =
         of.begun && std::none_of(of.ears[peer].paths.begin(), of.ears[peer].paths.end(),
                                  [](const PathEar& path) { return path.newest.has_value(); });
-    return never_heard && of.started_after < then &&
+    // A daemon that has started with its host cannot tell a lost peer from one that boots slowly.
+    const bool may_have_booted = world.host(member).life().session.value == 1 && !of.has_joined;
+    return never_heard && may_have_booted && of.started_after < then &&
            world.now() - of.started_after < surely(timing.boot_grace);
 }
 

@@ -45,7 +45,9 @@ Images agreed_images(const GuardedVm& vm) { return images_of(vm.settings.definit
 // ---- Causes -------------------------------------------------------------------------------------
 
 std::optional<Downtime> OutageCauses::cause(const GuardedVm& vm) const {
-    if (!truth_.has_quorum()) return Downtime::no_quorum;
+    if (!truth_.has_quorum())
+        return truth_.lacks_host_left_off(world_) ? std::nullopt
+                                                  : std::optional(Downtime::no_quorum);
     // Only a person can tell which disks are whole after an interrupted block job.
     if (vm.drift.what == VmDrift::What::changing) return Downtime::persons_turn;
     // A mark or a note without a true doubt behind it excuses nothing.
@@ -93,8 +95,14 @@ std::optional<Downtime> OutageCauses::cause_at_owner(const GuardedVm& vm, std::s
         return Downtime::no_level;
     const GuestHistory::OfVm& guest = guests_.of(vm.uuid);
     const Disks disks = guest.at[owner].disks;
+    // A QEMU that stands still takes no order to resume.
+    if (domain != nullptr && domain->is_paused_by_guard && domain->qemu_hang.has(world_.now()) &&
+        disks == Disks::answer)
+        return Downtime::guest_fault;
     const bool has_process = guest.at[owner].had_process == world_.now();
-    if (disks == Disks::hold_writes && has_process) return Downtime::held_writes;
+    if (disks == Disks::hold_writes && has_process)
+        return writes_pass_since(vm, owner) ? cause_without_disks(vm, owner)
+                                            : Downtime::held_writes;
     if (guests_.may_have_begun(world_, vm.uuid, owner)) {
         if (disks >= Disks::fail) return cause_without_disks(vm, owner);
         if (guest.service.lack == Lack::uplink) return cause_without_uplink(vm, owner);
@@ -282,9 +290,11 @@ OutageCauses::LevelOutlook OutageCauses::outlook(const GuardedVm& vm, std::size_
         seen.attempt = std::max(seen.attempt, failing > 0 ? device->timeout + answering_takes
                                                           : world_.fences().takes(owner) + 1s);
     }
-    if (has_device(level) && !switches_power)
-        seen.can_prove = seen.can_prove && member.enforcement == Enforcement::on &&
-                         vm.drift.what == VmDrift::What::none && all_lie_on(cut, agreed_images(vm));
+    if (!has_device(level) || switches_power) return seen;
+    const bool covers = member.enforcement == Enforcement::on &&
+                        vm.drift.what == VmDrift::What::none && all_lie_on(cut, agreed_images(vm));
+    seen.can_prove = seen.can_prove && covers;
+    seen.is_covering_cut = covers && !seen.needs_person && !has_self_fencing(level);
     return seen;
 }
 
@@ -316,6 +326,10 @@ std::optional<Duration> OutageCauses::devices_time(const GuardedVm& vm, std::siz
         longest_timeout() + answering_takes + round + pause_after(rounds_done);
     std::optional<Duration> least;
     Duration so_far = member.fence.delay;
+    const bool has_failing_cut = std::ranges::any_of(
+        levels, [](const auto& one) { return one.is_covering_cut && one.failing_askers > 0; });
+    if (const Duration spared = cold_start_time(owner, since); has_failing_cut && spared > 0s)
+        so_far += spared + round + pause_after(rounds_done + 1);
     for (const LevelOutlook& level : levels) {
         so_far += std::max(level.attempt, level.own_reset);
         if (!level.can_prove || level.needs_person) continue;
@@ -327,14 +341,27 @@ std::optional<Duration> OutageCauses::devices_time(const GuardedVm& vm, std::siz
     return least;
 }
 
+/// A cut may fail only because the storage still boots. So a host that may boot with the others
+/// keeps its power for three minutes.
+Duration OutageCauses::cold_start_time(std::size_t owner, Moment since) const {
+    Moment until = since;
+    for (std::size_t host = 0; host < world_.size(); ++host) {
+        const auto back = truth_.in_quorum_since(host);
+        if (back && truth_.booted(host) + answering_takes > truth_.last_in_quorum(owner))
+            until = std::max(until, *back + 3min);
+    }
+    return until - since;
+}
+
 /// An owner that has said goodbye is condemned only when its lease must be over.
 Duration OutageCauses::detection_time(std::size_t owner, Moment since) const {
     const Timing& timing = state_.timing;
+    const Duration guests_end = std::min<Duration>(timing.watchdog, 10s);
     Duration time = timing.condemn_after + timing.restart_grace;
     if (truth_.has_left(owner) || truth_.is_unheard_since_goodbye(owner))
-        time += timing.lease + timing.watchdog + answering_takes;
+        time += timing.lease + guests_end + answering_takes;
     else if (truth_.is_heard(world_, owner))
-        time += deafness_borne(timing) + timing.watchdog + answering_takes;
+        time += deafness_borne(timing) + guests_end + answering_takes;
     Duration grace{};
     if (const Moment returned = truth_.others_returned(owner); returned != Moment{})
         grace = std::max(grace, returned + timing.boot_grace - since);

@@ -37,6 +37,7 @@ class OutageCauses {
     struct LevelOutlook {
         bool can_prove = true;
         bool needs_person = false;
+        bool is_covering_cut = false;  ///< it has only storage devices, which cover the VM's disks
         int failing_askers = 0;
         Duration attempt{};    ///< the longest that one attempt takes
         Duration own_reset{};  ///< of a level with `self`
@@ -56,6 +57,7 @@ class OutageCauses {
     std::optional<Duration> own_reset_time(const AgreedMember& member) const;
     std::optional<Duration> devices_time(const GuardedVm& vm, std::size_t owner,
                                          Moment since) const;
+    Duration cold_start_time(std::size_t owner, Moment since) const;
     Duration detection_time(std::size_t owner, Moment since) const;
     Duration open_orders_time() const;
     Duration unfencing_time(const GuardedVm& vm) const;
@@ -81,6 +83,10 @@ class OutageCauses {
     std::optional<Downtime> cause_without_fence(const GuardedVm& vm, std::size_t owner) const;
     std::optional<Downtime> cause_without_uplink(const GuardedVm& vm, std::size_t owner) const;
     bool has_refuge(const GuardedVm& vm, std::size_t owner) const;
+    bool shows_writes(const GuardedVm& writer, const std::string& storage, const GuardedVm& vm,
+                      std::size_t owner) const;
+    std::optional<Moment> writes_pass_since(const GuardedVm& vm, std::size_t owner) const;
+    Duration write_evidence_time(const GuardedVm& vm, std::size_t owner, Moment since) const;
     bool can_leave_live(const GuardedVm& vm, std::size_t owner) const;
     bool can_be_spared(std::size_t host) const;
     bool has_room_for_guests_of(std::size_t host) const;

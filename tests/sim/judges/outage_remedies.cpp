@@ -14,6 +14,7 @@ using namespace std::chrono_literals;
 // The times of docs/reference/service.md.
 constexpr Duration failed_move_waits = 30s;
 constexpr Duration reconnection_waits = 2min;
+constexpr Duration write_counts_take = 30s;
 constexpr Duration uplink_waits = 5s;
 constexpr Duration bond_waits = 15s;
 constexpr Duration restart_for_uplink_waits = 30s;
@@ -21,11 +22,14 @@ constexpr Duration power_button_waits = 60s;
 // The time of docs/reference/storage.md.
 constexpr Duration second_watch_check_waits = 10s;
 
-/// Until a sound mapping would have reconnected, a container's blocklisted one looks the same.
+/// One look at an image's watchers cannot tell a blocklisted client from one that is about to renew
+/// its watch. A container shows no I/O error, so its mapping looks sound until it would have
+/// reconnected.
 Duration remapping_time(const Hypervisor& hypervisor, const VmUuid& vm, const Period& outage,
                         Moment since) {
     const Hypervisor::Domain* domain = hypervisor.active_domain(vm);
-    if (domain == nullptr || !domain->is_blocklisted || !hypervisor.is_container(vm)) return {};
+    if (domain == nullptr || !domain->is_blocklisted) return {};
+    if (!hypervisor.is_container(vm)) return second_watch_check_waits;
     const Moment reconnected = outage.end + std::min(outage.end - outage.begin, reconnection_waits);
     return std::max(since, reconnected + second_watch_check_waits) - since;
 }
@@ -42,6 +46,42 @@ bool OutageCauses::has_refuge(const GuardedVm& vm, std::size_t owner) const {
             return true;
     }
     return false;
+}
+
+/// Does a QEMU on another host, which has the disks of `vm`, complete writes to that storage?
+bool OutageCauses::shows_writes(const GuardedVm& writer, const std::string& storage,
+                                const GuardedVm& vm, std::size_t owner) const {
+    const Service& service = guests_.of(writer.uuid).service;
+    if (service.lack != Lack::nothing || service.host == owner) return false;
+    const std::size_t host = service.host.value();
+    return truth_.last_ready(host) == world_.now() &&
+           guests_.of(vm.uuid).at[host].disks == Disks::answer &&
+           hypervisor_at(world_, host).cut().empty() &&
+           std::ranges::any_of(hypervisor_at(world_, host).count_writes(writer.uuid, world_.now()),
+                               [&](const auto& disk) { return storage_of(disk.first) == storage; });
+}
+
+/// Nothing: no request of the guest waits for the storage alone, or one of its storages has no
+/// writer elsewhere. QEMU does not say which disk of a controller holds a request.
+std::optional<Moment> OutageCauses::writes_pass_since(const GuardedVm& vm,
+                                                      std::size_t owner) const {
+    const Hypervisor& hypervisor = hypervisor_at(world_, owner);
+    if (!hypervisor.executes(vm.uuid) || hypervisor.busy_queues(vm.uuid, world_.now()).empty() ||
+        hypervisor.active_domain(vm.uuid)->guest.backup.has(world_.now()) ||
+        is_locked_by_person(world_, vm.uuid))
+        return std::nullopt;
+    Moment last{};
+    for (const std::string& image : hypervisor.active_domain(vm.uuid)->images) {
+        Moment first = end_of_time;
+        for (const GuardedVm& writer : state_.vms.list) {
+            const GuestHistory::OfVm& known = guests_.of(writer.uuid);
+            if (shows_writes(writer, storage_of(image), vm, owner))
+                first = std::min(first, std::max(known.owner_changed, known.booted));
+        }
+        if (first == end_of_time) return std::nullopt;
+        last = std::max(last, first);
+    }
+    return last;
 }
 
 bool OutageCauses::can_leave_live(const GuardedVm& vm, std::size_t owner) const {
@@ -104,7 +144,8 @@ bool OutageCauses::is_migrating_in_time(const GuardedVm& vm, std::size_t host) c
 bool OutageCauses::would_die_with(const GuardedVm& vm, std::size_t host) const {
     const GuestHistory::AtHost& here = guests_.of(vm.uuid).at[host];
     if (here.had_process != world_.now()) return false;
-    if (here.disks >= Disks::fail)
+    if (here.disks >= Disks::fail ||
+        (here.disks == Disks::hold_writes && writes_pass_since(vm, host)))
         return vm.owner && cause_of_staying(vm, host, MoveCause::storage);
     return here.disks != Disks::answer || !can_leave_live(vm, host) ||
            has_moved_thrice(vm, MoveCause::evacuation);
@@ -184,17 +225,28 @@ Duration OutageCauses::reconnection_time(const GuardedVm& vm, std::size_t owner,
     const GuestHistory::OfVm& guest = guests_.of(vm.uuid);
     Moment until = since;
     for (std::size_t host = 0; host < world_.size(); ++host) {
-        if (host != owner && guest.at[host].read_stuck != Moment{})
-            until = std::max(until,
-                             guest.at[host].read_stuck + recovery_policy(state_).storage_timeout);
+        if (host != owner && guest.at[host].stuck_read.begin != Moment{})
+            until = std::max(
+                until, guest.at[host].stuck_read.begin + recovery_policy(state_).storage_timeout);
         const Period& outage = guest.at[host].outage;
         if (host != owner && !outage.has(world_.now()))
             until = std::max(until,
                              outage.end + std::min(outage.end - outage.begin, reconnection_waits));
     }
-    if (guest.at[owner].disks == Disks::hang && guests_.reconnected(owner) != Moment{})
+    const bool needs_fence =
+        guest.at[owner].disks == Disks::hang || guest.at[owner].disks == Disks::hold_writes;
+    if (needs_fence && guests_.reconnected(owner) != Moment{})
         until = std::max(until, guests_.reconnected(owner) + state_.timing.boot_grace);
     return until - since;
+}
+
+/// What held writes add to the timeout.
+Duration OutageCauses::write_evidence_time(const GuardedVm& vm, std::size_t owner,
+                                           Moment since) const {
+    const GuestHistory::AtHost& here = guests_.of(vm.uuid).at[owner];
+    if (here.disks != Disks::hold_writes) return {};
+    const Moment began = std::max(here.outage.begin, writes_pass_since(vm, owner).value_or(since));
+    return std::max(began, since) - since + write_counts_take;
 }
 
 /// A host may get a VM just before it notices its own fault. Its time then counts from there.
@@ -215,13 +267,14 @@ Duration OutageCauses::remedy_time(const GuardedVm& vm, std::size_t owner, Momen
     }
     time += recovery_policy(state_).storage_timeout;
     Duration waits = reconnection_time(vm, owner, since);
-    if (disks != Disks::hang) return time + waits;
+    const bool awaits_writes = disks == Disks::hold_writes && writes_pass_since(vm, owner);
+    if (disks != Disks::hang && !awaits_writes) return time + waits;
     // The fence ends every guest of the host, so each gets the time in which its disks may return.
     for (const GuardedVm& other : state_.vms.list) {
         const GuestHistory::AtHost& here = guests_.of(other.uuid).at[owner];
-        if (here.had_process == world_.now() && here.disks >= Disks::fail)
-            waits = std::max(
-                {waits, reconnection_time(other, owner, since), here.outage.begin - since});
+        if (here.had_process == world_.now() && here.disks != Disks::answer)
+            waits = std::max({waits, reconnection_time(other, owner, since),
+                              here.outage.begin - since, write_evidence_time(other, owner, since)});
     }
     return time + waits + (hypervisor_at(world_, owner).has_multipath ? multipath_waits : 0s) +
            proof_time(vm, owner, since);

@@ -1,5 +1,6 @@
 #include "tests/sim/judges/twin.hpp"
 
+#include "tests/sim/world/guard.hpp"
 #include "tests/sim/world/vms.hpp"
 
 #include <fmt/format.h>
@@ -21,6 +22,9 @@ constexpr Duration fault_hides_for = 10s;
 constexpr Duration fault_echoes_for = 90s;
 /// Smaller differences of downtime count as equal.
 constexpr Duration clear_difference = 10s;
+/// A remedy may come just before a fault would have passed. A power button, a watchdog and a boot
+/// cost no more than this.
+constexpr Duration remedy_costs_max = 2min;
 
 constexpr std::array remedy_options{"health",          "health-timeout", "prefer",
                                     "failback",        "spread",         "together",
@@ -124,46 +128,57 @@ bool spares_twin(const Event& event, const Twins& twins) {
     return false;
 }
 
-/// Has the event struck other hosts without notice, while one with a storage fault of its own was
-/// down in this world alone?
-bool meets_smaller_cluster(const Event& event, const Twins& twins, const Events& events) {
-    const Moment when = dawn + event.when;
-    if (when > twins.with_remedies.lived_until || !event.vms.empty()) return false;
-    const auto came_before = [&](std::size_t host, const auto& is_it) {
-        return std::ranges::any_of(events, [&](const Event& earlier) {
-            return earlier.when < event.when && is_it(earlier.verb) &&
-                   std::ranges::count(earlier.nodes, host) > 0;
+Duration gain_of(const Twins& twins) {
+    return twins.without.loss.downtime - twins.with_remedies.loss.downtime;
+}
+
+/// The first remedy that was meant for the VM, or else the first that may cost any VM something.
+Remedy remedy_for(std::size_t vm, const std::vector<UsedRemedy>& used, const World& twin) {
+    auto first = std::ranges::find_if(
+        used, [&](const UsedRemedy& one) { return std::ranges::count(one.vms, vm_uuid(vm)) > 0; });
+    if (first == used.end())
+        first = std::ranges::find_if(used, [](const UsedRemedy& one) {
+            return one.remedy == Remedy::fence_for_lasting_stall || one.remedy == Remedy::power_on;
         });
-    };
-    const auto is_notice = [](Verb verb) { return verb == Verb::maintenance; };
-    if (event.nodes.size() == 1 && came_before(event.nodes.front(), is_notice)) return false;
-    const Nodes of_twin = hosts_at(twins.hosts_down_in_twin, when);
-    const auto is_missed = [&](std::size_t host) {
-        return std::ranges::count(of_twin, host) == 0 && came_before(host, is_of_storage) &&
-               std::ranges::count(
-                   hosts_at(twins.with_remedies.hosts, twins.with_remedies.lived_until), host) == 0;
-    };
-    return std::ranges::any_of(hosts_at(twins.hosts_down, when), is_missed) ||
-           std::ranges::any_of(hosts_at(twins.hosts_down, when + fault_hides_for), is_missed);
+    if (first == used.end()) return Remedy::other;
+    if (first->remedy != Remedy::fence_for_lasting_stall) return first->remedy;
+    const Hypervisor& hypervisor = twin.host(first->host).guard()->hypervisor();
+    const bool lasts = std::ranges::any_of(shared_storages, [&](const SharedStorage& storage) {
+        return hypervisor.storage_stalls(storage.name, twin.now());
+    });
+    return lasts ? Remedy::fence_for_lasting_stall : Remedy::fence_for_passing_stall;
+}
+
+RemedyRow row_of(const Twins& twins) {
+    const ServiceHistory& guest = twins.with_remedies;
+    const ServiceHistory& twin = twins.without;
+    return {.vms = 1,
+            .better = gain_of(twins) > clear_difference ? 1 : 0,
+            .worse = gain_of(twins) < -clear_difference ? 1 : 0,
+            .more_reboots = static_cast<std::int64_t>(guest.loss.reboots) -
+                            static_cast<std::int64_t>(twin.loss.reboots),
+            .gain = gain_of(twins),
+            .cured = (guest.serves ? 1 : 0) - (twin.serves ? 1 : 0)};
 }
 
 void book_twins(const Twins& twins, TwinVerdict verdict, Outcome& outcome) {
     TwinTable& table = outcome.twin;
     table.with_remedies.add(twins.with_remedies.loss);
     table.without.add(twins.without.loss);
-    const Duration gain = twins.without.loss.downtime - twins.with_remedies.loss.downtime;
+    const Duration gain = gain_of(twins);
     if (gain > clear_difference) ++table.better;
     if (gain < -clear_difference) ++table.worse;
     if (verdict == TwinVerdict::unlucky) ++table.unlucky;
-    if (verdict != TwinVerdict::harmed ||
+    if ((verdict != TwinVerdict::harmed && verdict != TwinVerdict::delayed) ||
         std::ranges::count(outcome.violations, "never-worse-off", &Violation::rule) > 0)
         return;
     const Moment when = twins.with_remedies.lived_until;
     outcome.violations.insert(
         std::ranges::upper_bound(outcome.violations, when, {}, &Violation::when),
         {when, "never-worse-off",
-         fmt::format("{} ends, and would serve on without recovery, health checks and wishes",
-                     vm_name(twins.vm))});
+         fmt::format("{} {} without recovery, health checks and wishes", vm_name(twins.vm),
+                     verdict == TwinVerdict::harmed ? "ends, and would serve on"
+                                                    : "would be down for minutes less")});
 }
 
 }  // namespace
@@ -189,11 +204,19 @@ TwinVerdict judge_twins(const Twins& twins, const Events& events, Moment end) {
     const bool has_ended = guest.first_served && (guest.has_rebooted || settled < end);
     const bool has_twin_served = twin.first_served && *twin.first_served <= guest.lived_until &&
                                  twin.served_until >= std::min(settled, end - sample_interval);
-    if (!has_ended || !has_twin_served) return TwinVerdict::no_worse;
+    if (!has_ended || !has_twin_served) {
+        // Up to the first remedy both worlds have met the same faults in the same state.
+        const bool may_be_luck = std::ranges::any_of(events, [&](const Event& event) {
+            return may_end_guest(event) &&
+                   dawn + event.when + fault_hides_for >= twins.first_remedy;
+        });
+        return gain_of(twins) < -remedy_costs_max && !may_be_luck ? TwinVerdict::delayed
+                                                                  : TwinVerdict::no_worse;
+    }
     const bool is_luck = std::ranges::any_of(events, [&](const Event& event) {
         return may_end_guest(event) &&
                end_of_fault(event, events) >= guest.lived_until - fault_echoes_for &&
-               (spares_twin(event, twins) || meets_smaller_cluster(event, twins, events));
+               spares_twin(event, twins);
     });
     return is_luck ? TwinVerdict::unlucky : TwinVerdict::harmed;
 }
@@ -208,15 +231,16 @@ Outcome run_with_twin(const Scenario& scenario, Authentication authentication,
     const std::optional<Scenario> twin = without_remedies(std::move(played));
     if (!twin || record.vms().empty()) return outcome;
 
-    ServiceRecord twin_record;
+    ServiceRecord twin_record(record.shortest_timeout());
     World world(setup_of(*twin, Authentication::sampled), {&twin_record});
     world.plan(twin->events);
     world.power_on_all();
     world.run(outcome.ended);
     outcome.twin.worlds = 1;
     for (const auto& [vm, history] : record.vms()) {
-        const Twins twins{vm, history, twin_record.vms().at(vm), record.hosts_down(),
-                          twin_record.hosts_down()};
+        Twins twins{vm, history, twin_record.vms().at(vm)};
+        if (!record.remedies().empty()) twins.first_remedy = record.remedies().front().when;
+        outcome.twin.by_remedy[remedy_for(vm, record.remedies(), world)].add(row_of(twins));
         book_twins(twins, judge_twins(twins, record.events(), outcome.ended), outcome);
     }
     return outcome;

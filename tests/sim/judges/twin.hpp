@@ -1,5 +1,6 @@
 // The twin of a world meets the same faults with recovery, health checks and wishes off. A guest
-// that serves without a break in the twin must not end in the world.
+// that serves in the twin, hiccups aside, must not end in the world. Nor may a remedy keep a VM
+// down for minutes longer.
 #pragma once
 
 #include "tests/sim/judges/run.hpp"
@@ -14,14 +15,13 @@ namespace inquest::sim {
 /// Nothing: the scenario has no remedy to switch off.
 std::optional<Scenario> without_remedies(Scenario scenario);
 
-enum class TwinVerdict : std::uint8_t { no_worse, unlucky, harmed };
+enum class TwinVerdict : std::uint8_t { no_worse, unlucky, harmed, delayed };
 
 struct Twins {
     std::size_t vm = 1;
     ServiceHistory with_remedies;
     ServiceHistory without;
-    HostsOverTime hosts_down{};
-    HostsOverTime hosts_down_in_twin{};
+    Moment first_remedy{};  ///< in the world; its beginning if none is on record
 };
 
 TwinVerdict judge_twins(const Twins& twins, const Events& events, Moment end);

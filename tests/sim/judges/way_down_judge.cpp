@@ -44,7 +44,9 @@ void WayDownJudge::sampled(const World& world) {
     }
     for (std::size_t host = 0; host < world.size(); ++host) {
         const Period leaving = departures_.leaving(host);
-        if (leaving.has(now) && now - std::max(leaving.begin, last_progress_) > longest_idle_stay)
+        if (departures_.follows_reboot(world, host)) awaited_reboot_[host] = now;
+        const Moment idle_since = std::max({leaving.begin, last_progress_, awaited_reboot_[host]});
+        if (leaving.has(now) && now - idle_since > longest_idle_stay)
             object(world,
                    host_name(world, host) +
                        " delays its shutdown, and no guest has been on its way for a minute");

@@ -32,6 +32,7 @@ class WayDownJudge : public Watcher {
     const Departures& departures_;
     Findings& findings_;
     Moment last_progress_{};  ///< a guest was shutting down within its time, or migrating
+    std::map<std::size_t, Moment> awaited_reboot_;  ///< by host
 };
 
 }  // namespace inquest::sim

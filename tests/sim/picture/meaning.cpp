@@ -171,6 +171,7 @@ std::string meaning(const Event& event, const ClusterConfig& cluster) {
         case Verb::replace: return "a bare machine replaces " + who;
         case Verb::disk_copy: return who + "'s system disk is copied";
         case Verb::damage_disk: return who + "'s ledger is damaged: its next daemon will not start";
+        case Verb::disk_slow: return who + "'s disk writes " + span(event.length) + " slower";
         case Verb::disk_stall: return who + "'s disk writes nothing for " + span(event.length);
         case Verb::disk_fail: return who + "'s state disk fails for " + span(event.length);
         case Verb::lag: return who + "'s daemon wakes up to " + span(event.length) + " late";

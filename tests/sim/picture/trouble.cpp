@@ -133,6 +133,7 @@ bool mends(const Event& event) {
         case Verb::fence_plan:
         case Verb::replace:
         case Verb::disk_copy:
+        case Verb::disk_slow:
         case Verb::disk_stall:
         case Verb::disk_fail:
         case Verb::cut:
@@ -292,6 +293,7 @@ bool undoes(const Event& later, const Effect& effect) {
         case Verb::fence_plan:
         case Verb::replace:
         case Verb::disk_copy:
+        case Verb::disk_slow:
         case Verb::disk_stall:
         case Verb::disk_fail:
         case Verb::cut:

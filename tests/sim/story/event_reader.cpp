@@ -98,6 +98,10 @@ class Arguments {
                 if (has(1)) take(parse_defect, event_.defect);
                 if (!rest_.empty()) names_.note("takes one word", form());
                 break;
+            case Shape::length_or_nothing:
+                if (!rest_.empty()) take(parse_length, event_.length);
+                if (!rest_.empty()) names_.note("takes one word", form());
+                break;
             case Shape::expect:
             case Shape::never:
                 if (has(2)) read_question(rest_, names_, event_);

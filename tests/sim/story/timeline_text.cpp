@@ -1,5 +1,6 @@
 #include "tests/sim/story/timeline_text.hpp"
 
+#include "heartbeat/core/settings/patience.hpp"
 #include "tests/sim/story/names.hpp"
 #include "tests/sim/story/quantity.hpp"
 #include "tests/sim/story/role_reader.hpp"
@@ -115,6 +116,8 @@ std::string arguments_text(const Event& event, const ClusterConfig& cluster) {
                                word(event.defect));
         case Shape::fate_defect: return fmt::format(" {} {}", event.fate, word(event.defect));
         case Shape::defect: return fmt::format(" {}", word(event.defect));
+        case Shape::length_or_nothing:
+            return event.length == Duration::zero() ? "" : " " + length_text(event.length);
         case Shape::expect:
         case Shape::never: return question_text(event, cluster);
         case Shape::nothing: return "";
@@ -134,7 +137,8 @@ std::string topology_text(const ClusterConfig& cluster) {
 std::string timing_text(const Timing& timing) {
     if (timing == Timing::fast()) return "profile fast\n";
     std::string text;
-    const Timing usual;
+    const Timing usual{.watchdog = default_watchdog(
+                           {.condemn_after = timing.condemn_after, .lease = timing.lease})};
     for (const TimingWord& each : all_timings) {
         const Duration value = timing.*each.value;
         if (value != usual.*each.value)

@@ -1,6 +1,7 @@
 #include "tests/sim/story/topology_reader.hpp"
 
 #include "heartbeat/config/suggestion.hpp"
+#include "heartbeat/core/settings/patience.hpp"
 #include "tests/sim/story/fence_levels.hpp"
 #include "tests/sim/story/header_lines.hpp"
 #include "tests/sim/story/name_reader.hpp"
@@ -255,6 +256,9 @@ class TopologyReader {
             else
                 lines_.note(line, length.error().what, length.error().remedy);
         }
+        Timing& timing = cluster().timing;
+        if (std::find(read.begin(), read.end(), "watchdog") == read.end())
+            timing.watchdog = default_watchdog(timing);
     }
 
     void check_means(const Line& line, std::string_view means) {

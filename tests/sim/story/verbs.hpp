@@ -36,6 +36,7 @@ enum class Shape : std::uint8_t {
     nodes_paths_defect,
     fate_defect,
     defect,
+    length_or_nothing,
     expect,
     never,
     nothing,

@@ -47,6 +47,7 @@ constexpr std::uint64_t proxmox_salt = 0x70726f786d6f7821;
 constexpr std::uint64_t machines_salt = 0x6d616368696e6573;
 constexpr std::uint64_t ceph_salt = 0x6365706821212121;
 constexpr std::uint64_t storage_salt = 0x73746f7261676521;
+constexpr std::uint64_t timeout_salt = 0x74696d656f757421;
 constexpr std::uint64_t parts_salt = 0x7061727473212121;
 constexpr std::uint64_t replicas_salt = 0x7265706c69636173;
 constexpr std::uint64_t options_salt = 0x6f7074696f6e7321;
@@ -153,6 +154,7 @@ Scenario draw(std::uint64_t seed, const Drawing& drawing) {
     draw_part(draw_machines, machines_salt, scenario, length);
     if (scenario.level >= 5) draw_part(draw_look_alikes, replicas_salt, scenario, length);
     if (scenario.level >= 5) draw_part(draw_unguarded, unguarded_salt, scenario, length);
+    draw_part(draw_storage_timeout, timeout_salt, scenario, length);
     scenario.length = scenario.events.back().when;
     // Most bounds are over within the shorter one; an alert needs the longer one.
     if (scenario.furniture.vms > 0) scenario.overtime = dice.chance(8) ? 6min : 2min;

@@ -61,4 +61,31 @@ void draw_storage(Dice& dice, Scenario& scenario, Duration length) {
                                    .length = dice.length(20s, 10min)});
 }
 
+void draw_storage_timeout(Dice& dice, Scenario& scenario, Duration length) {
+    Events& events = scenario.events;
+    const auto recovery = std::ranges::find(events, Verb::recovery, &Event::verb);
+    if (recovery == events.end()) return;
+    // The rise to level 5 would replace the short one.
+    if (dice.chance(40) && scenario.level >= 5) {
+        recovery->length = 20s;
+        return;
+    }
+    const Event* last = nullptr;
+    for (Event& event : events) {
+        if (!is_of_storage(event.verb) || event.length == 0s) continue;
+        last = &event;
+        if (event.length >= 1h) continue;
+        if (dice.chance(60)) event.length = dice.between(45, 130) * 1s;
+        events.back().when = std::max(events.back().when, event.when + event.length + 20s);
+    }
+    if (last == nullptr || !dice.chance(8)) return;
+    // Much later another host dies, and needs the reserve that a fence may have cost.
+    const std::size_t nodes = scenario.cluster.members.size();
+    const Event death{.when = events.back().when + 3 * length,
+                      .verb = Verb::power_off,
+                      .nodes = {(last->nodes.front() + 1) % nodes}};
+    events.back().when = death.when + length / 2;
+    insert_event(events, death);
+}
+
 }  // namespace inquest::sim

@@ -7,5 +7,7 @@
 namespace inquest::sim {
 
 void draw_storage(Dice& dice, Scenario& scenario, Duration length);
+/// Chooses `storage_timeout`. With the default it stretches the storage faults, and the world.
+void draw_storage_timeout(Dice& dice, Scenario& scenario, Duration length);
 
 }  // namespace inquest::sim

@@ -14,6 +14,18 @@ CephCluster::CephCluster(std::size_t hosts) : daemons_(hosts) {
     mesh_.assign(hosts, up_);
 }
 
+/// A mark does not outlast daemons that go on working.
+Moment CephCluster::Daemons::given_up_at() const {
+    const auto counts = [this](Moment mark) {
+        return mark != Moment{} && mark + ceph_up_time >= changed;
+    };
+    if (!counts(marked_down)) return changed + ceph_down_time;
+    const Moment leases_end =
+        std::min(changed + ceph_read_lease, counts(marked_dead) ? marked_dead : end_of_time);
+    return std::min(changed + ceph_down_time,
+                    std::max(std::max(marked_down, changed) + ceph_marked_time, leases_end));
+}
+
 void CephCluster::update(Mesh mesh, HostSet living, Moment now) {
     mesh_ = std::move(mesh);
     for (std::size_t place = 0; place < daemons_.size(); ++place) {
@@ -27,7 +39,8 @@ void CephCluster::update(Mesh mesh, HostSet living, Moment now) {
         const bool works = working_[place];
         Moment& changed = daemons_[place].changed;
         if (works != before[place]) changed = now;
-        if (now - changed >= (works ? ceph_up_time : ceph_down_time)) up_[place] = works;
+        if (now >= (works ? changed + ceph_up_time : daemons_[place].given_up_at()))
+            up_[place] = works;
     }
     std::erase_if(watches_, [&](const ImageWatch& watch) {
         return watch.silent_since && now - *watch.silent_since >= ceph_watch_time;

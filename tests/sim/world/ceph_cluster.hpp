@@ -15,6 +15,11 @@ namespace inquest::sim {
 
 /// All clients wait so long for OSDs that have vanished: `osd_heartbeat_grace`, and peering.
 inline constexpr Duration ceph_down_time = std::chrono::seconds(23);
+/// Ceph's fence device marks them down, and the clients go on this long after its cut. With the
+/// detection that makes the 3.7 s of docs/reference/benchmarks.md.
+inline constexpr Duration ceph_marked_time = std::chrono::seconds(3);
+/// Unless a power device has switched the machine off, they also wait for its read leases.
+inline constexpr Duration ceph_read_lease = std::chrono::seconds(16);
 inline constexpr Duration ceph_up_time = std::chrono::seconds(5);
 /// `osd_client_watch_timeout`
 inline constexpr Duration ceph_watch_time = std::chrono::seconds(30);
@@ -48,6 +53,10 @@ class CephCluster {
     /// The machine's daemons say goodbye, so no client waits for them.
     void leave(std::size_t place) { up_.reset(place); }
     void stop(std::size_t place, Moment until);
+    /// Ceph's fence device has cut the machine off.
+    void mark_down(std::size_t place, Moment now) { daemons_[place].marked_down = now; }
+    /// A power device has switched it off.
+    void mark_dead(std::size_t place, Moment now) { daemons_[place].marked_dead = now; }
 
     /// The machine's clients are connected, and have exactly the images of these VMs open.
     void renew_watches(std::size_t place, const std::vector<VmUuid>& vms);
@@ -69,6 +78,10 @@ class CephCluster {
     struct Daemons {
         Moment changed{};  ///< when they last began or ceased to work
         Moment stopped_until{};
+        Moment marked_down{};
+        Moment marked_dead{};
+
+        Moment given_up_at() const;
     };
 
     bool has_copies(const HostSet& hosts) const;

@@ -36,6 +36,11 @@ void Disk::format() {
 
 Moment Disk::done_at(Moment now) {
     Duration length = write_min + random_.below(write_spread);
+    if (in_group_ == 0) {
+        in_group_ = writes_.size();
+        length += slower_by_;
+    }
+    --in_group_;
     if (random_.next() % slow_one_in == 0) length += random_.below(slow_spread);
     return std::max(now, stalled_until_) + length;
 }
@@ -43,6 +48,7 @@ Moment Disk::done_at(Moment now) {
 std::optional<Moment> Disk::write(Moment now, const ledger::Persist& persist) {
     writes_.push_back(persist);
     if (writes_.size() > 1) return std::nullopt;
+    in_group_ = 0;
     return first_done_ = done_at(now);
 }
 

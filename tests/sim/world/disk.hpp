@@ -33,6 +33,8 @@ class Disk {
     std::uint64_t durable() const { return durable_; }
     bool idle() const { return writes_.empty(); }
 
+    /// As in heartbeat/store, the writes that have waited share one slow sync.
+    void slow_down(Duration by) { slower_by_ = by; }
     void stall(Moment until) { stalled_until_ = std::max(stalled_until_, until); }
     /// A stall that the daemon notices.
     void fail(Moment until) {
@@ -73,6 +75,8 @@ class Disk {
     Random random_;
     std::deque<ledger::Persist> writes_;  ///< in their order; the first is under way
     Moment first_done_{};
+    Duration slower_by_{};
+    std::size_t in_group_ = 0;  ///< writes whose slow sync has begun
     Moment stalled_until_{};
     Moment fails_until_{};
     std::uint64_t durable_ = 0;

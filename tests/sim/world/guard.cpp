@@ -200,6 +200,8 @@ void Guard::probe_storages(const vmguard::Tasks& tasks, Moment now) {
     }
     for (const VmUuid& uuid : tasks.write_counts)
         reconciler_->counted_writes(uuid, hypervisor_.count_writes(uuid, now));
+    for (const VmUuid& uuid : tasks.queue_checks)
+        reconciler_->checked_queues(uuid, hypervisor_.busy_queues(uuid, now));
     for (const domain::DiskProbe& probe : tasks.disk_reads)
         open_reads_.emplace_back(probe, hypervisor_.storage().begin_read(probe.disk.storage));
     std::erase_if(open_reads_, [&](const auto& read) {

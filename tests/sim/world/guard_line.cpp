@@ -91,10 +91,11 @@ void GuardLine::observe_uplink(const Hypervisor& hypervisor, Moment now, Instant
 guests::Uplink GuardLine::judge_silent_bond(Instant local) {
     const BondState& bond = links_.bond;
     const Roster& roster = links_.node.roster();
-    if (guests::own_silence(bond.path.value, links_.node.matrix(), roster, local) ==
-        guests::OwnSilence::none) {
+    const auto silence = guests::own_silence(bond.path.value, links_.node.matrix(), roster, local);
+    if (silence == guests::OwnSilence::none || silence == guests::OwnSilence::unclear) {
         port_evidence_ = {};
-        return {guests::Uplink::State::good};
+        return {.state = guests::Uplink::State::good,
+                .is_unproven = silence == guests::OwnSilence::unclear};
     }
     return port_evidence_.judge(
         {.path = roster.path_name(bond.path.value), .port = "bond0", .is_bond = true},
@@ -122,7 +123,8 @@ void GuardLine::send_duty(Moment now, Guard& guard, const agreement::Agreement& 
     }
     duty.lease = lease;
     duty.disk_report = view_.disk_report_for(here_.self, lease.read.now);
-    duty.vote_needed = duty.vote_needed || view_.is_another_stopping(here_.self, lease.read.now);
+    duty.vote_needed = duty.vote_needed ||
+                       view_.is_another_stopping(here_.self, agreement.vm_hosts(), lease.read.now);
     guests::mark_ended_guests(agreement.state(), view_, lease.read.now, duty);
     reports_.acknowledge_failures(duty);
     fencing::bar_held_starts(access, agreement.state(), duty);

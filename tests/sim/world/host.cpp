@@ -98,7 +98,7 @@ void Host::start_daemon(Moment now) {
         LinkRules{FullSizeWatch(papers_.self, stored_.incarnation, stored_.session)});
     if (stored_.session.value > 1) {
         Actions none;
-        node_->step(started, LeaseInherited{handed_on_}, none);
+        node_->step(started, LeaseInherited{handed_on_, stopwatches_handed_on_}, none);
         if (!enforces_lease_)
             node_->step(started, RunningVmsUpdate{RunningVms::unknown, true}, none);
     } else {

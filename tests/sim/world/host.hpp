@@ -307,7 +307,8 @@ class Host {
     std::uint32_t first_boot_tag_;  ///< 0 once it has booted
     std::function<RequestId(ClusterEntry::Body)> ask_;
     std::unique_ptr<Guard> guard_;
-    std::unique_ptr<GuardLine> guard_line_;             ///< of the daemon that runs, or ran last
+    std::unique_ptr<GuardLine> guard_line_;  ///< of the daemon that runs, or ran last
+    Stopwatches stopwatches_handed_on_;
     LeaseEnd handed_on_;                                ///< to the holder, and to the next daemon
     bool enforces_lease_ = true;                        ///< as its lease file says
     std::unique_ptr<fencing::StorageFencing> storage_;  ///< likewise

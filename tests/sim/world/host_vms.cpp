@@ -54,7 +54,7 @@ std::optional<placement::HypervisorStatus> Host::witness_report(Moment now) {
     if (!stays_since_) stays_since_ = now;
     const agreement::Agreement& agreed = scribe_.agreement();
     return guests::witness_report(agreed.state(), papers_.self, agreed.vm_hosts(),
-                                  now - *stays_since_);
+                                  {now - *stays_since_, shutdown_ == Shutdown::reboot});
 }
 
 bool Host::stops_services() const {
@@ -64,6 +64,7 @@ bool Host::stops_services() const {
 void Host::end_vms() {
     if (guard_) guard_->power_off();
     handed_on_ = {};
+    stopwatches_handed_on_ = {};
     enforces_lease_ = true;
     storage_file_.clear();
     card_.close();
@@ -77,6 +78,9 @@ void Host::close_watchdog_if_idle() {
 }
 
 void Host::hand_lease_on(Moment now) {
+    const Stopwatches& own = node_->stopwatches();
+    if (!own.running().empty() || !stopwatches_handed_on_.running().empty())
+        stopwatches_handed_on_ = own;
     handed_on_ = node_->lease().ending({clock_.since_boot(now), clock_.raw(now)});
 }
 

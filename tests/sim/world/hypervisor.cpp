@@ -33,6 +33,13 @@ void end_block_job(Hypervisor::Domain& domain) {
     domain.pivots_at = end_of_time;
 }
 
+/// The guest boots again in the same QEMU, whose backup goes on.
+void reset_guest(Hypervisor::Domain& domain, Moment now) {
+    domain.guest = {.booted = now, .backup = domain.guest.backup};
+    domain.seen.fault = vmguard::ListedVm::Fault::none;
+    domain.checks = {};
+}
+
 /// libvirt changes the running domain and its definition together.
 void switch_image(Hypervisor::Domain& domain, const std::string& path) {
     domain.images.front() = path;
@@ -203,6 +210,7 @@ std::optional<std::string> Hypervisor::advance(Job& job, Moment now, const Peers
             break;
         case VmAction::resume:
             if (!is_active(domain.seen.run_state)) return "domain is not running";
+            if (pve_ && domain.seen.run_state == RunState::crashed) reset_guest(domain, now);
             run(domain, now);
             break;
     }

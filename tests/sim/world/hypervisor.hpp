@@ -115,6 +115,7 @@ class Hypervisor {
     vmguard::GuestState inspect(const VmUuid& uuid, Moment now) const;
     /// By the paths of its images. Empty for a container, and while nothing answers.
     domain::WriteCounts count_writes(const VmUuid& uuid, Moment now) const;
+    domain::BusyQueues busy_queues(const VmUuid& uuid, Moment now) const;
     void note_pass(const VmUuid& uuid, Moment now);
     /// False: the hypervisor or the QEMU does not answer.
     bool take_screenshot(const VmUuid& uuid, Moment now);

@@ -143,6 +143,21 @@ domain::WriteCounts Hypervisor::count_writes(const VmUuid& uuid, Moment now) con
     return counts;
 }
 
+/// All disks share one queue, whose count stands still from the beginning of a stall. Linux
+/// does not tell for which storage a container waits.
+domain::BusyQueues Hypervisor::busy_queues(const VmUuid& uuid, Moment now) const {
+    const Domain* domain = active_domain(uuid);
+    if (domain == nullptr || hangs(now) || domain->qemu_hang.has(now) || domain->guest.hung_since ||
+        is_container(uuid) || !disks_stall(domain->images, now))
+        return {};
+    Moment stalled = now;
+    for (const std::string& path : domain->images) {
+        if (storage_stalls(storage_of(path), now))
+            stalled = std::min(stalled, storage_.stalled_since(storage_of(path)));
+    }
+    return {{"scsi", static_cast<std::uint64_t>(stalled.time_since_epoch().count())}};
+}
+
 void Hypervisor::note_pass(const VmUuid& uuid, Moment now) {
     CheckRecord& checks = domains_.at(uuid).checks;
     ++checks.passes;

@@ -90,7 +90,9 @@ std::optional<domain::DiskRead> Hypervisor::read(const std::string& path, Moment
     using Outcome = domain::DiskRead::Outcome;
     if (is_on_ceph(path) && !reaches(path) && !storage_.holds_reads(ceph_storage, now))
         return domain::DiskRead{Outcome::failed, "Ceph blocks this node"};
-    if (storage_of(path) == local_storage || !reaches(path)) return domain::DiskRead{};
+    // A blocked node that no OSD answers cannot learn of the block: its read hangs.
+    if (storage_of(path) == local_storage || (!reaches(path) && !is_on_ceph(path)))
+        return domain::DiskRead{};
     if (storage_.holds_reads(storage_of(path), now)) return std::nullopt;
     if (storage_fails(storage_of(path), now))
         return domain::DiskRead{Outcome::failed, "Input/output error"};

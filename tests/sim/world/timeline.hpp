@@ -102,6 +102,7 @@ enum class Verb : std::uint8_t {
     storage_restore,       ///< a person lifts that cut, or one of Inquest's
     lose_disk,             ///< all that it has stored is gone: its next boot counts from one
     damage_disk,           ///< a block of its ledger is wrong: its next daemon refuses to start
+    disk_slow,             ///< each write of its disk takes so much longer, from now on
     disk_stall,            ///< its disk writes nothing for a while
     disk_fail,             ///< ... and its daemon knows, as of a full or failing disk
     lag,           ///< its daemon is scheduled late by up to so much, at random, from now on

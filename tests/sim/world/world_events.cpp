@@ -91,6 +91,8 @@ void World::apply_to(const Event& event, std::size_t place) {
             break;
         case Verb::panic_message: announce_panic(place); break;
         case Verb::pause:
+            // The holder feeds only when the card is due, but a real one has just done so.
+            if (host.hold_watchdog(now_)) watch(place);
             host.pause(now_ + event.length);
             if (host.runs()) arm(place);
             break;
@@ -190,6 +192,7 @@ void World::apply_to(const Event& event, std::size_t place) {
             host.reset();
             network_.clear_routes(place);
             break;
+        case Verb::disk_slow: host.scribe().disk().slow_down(event.length); break;
         case Verb::disk_stall: host.scribe().disk().stall(now_ + event.length); break;
         case Verb::disk_fail:
             host.scribe().disk().fail(now_ + event.length);

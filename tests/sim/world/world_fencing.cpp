@@ -45,6 +45,8 @@ void World::switch_off_by_fence(std::uint32_t number) {
     for (Watcher* watcher : watchers_) watcher->fencing(*this, work);
     if (work.order.device.proves == FenceProof::storage) {
         fences_.work(number).was_off = is_cut(work.target, work.order.device);
+        if (ceph_ && std::ranges::count(work.order.device.covers, std::string(ceph_storage)) > 0)
+            ceph_->mark_down(work.target, now_);
         return cut_storage(work.target, work.order.device);
     }
     const std::size_t switched = fences_.switched(work.target, work.order.device);
@@ -52,6 +54,7 @@ void World::switch_off_by_fence(std::uint32_t number) {
         if (former.place == switched) former.ends_at = std::min(former.ends_at, now_);
     }
     stays_off_[switched] = true;
+    if (ceph_) ceph_->mark_dead(switched, now_);
     fences_.work(number).was_on = hosts_[switched].is_switched_on();
     if (hosts_[switched].is_switched_on()) befall(switched, Verb::power_off);
 }

@@ -190,7 +190,11 @@ std::optional<ClusterEntry::Body> World::body_of(const Errand& errand, std::size
     if (verb == Verb::disarm) return ArmedSet{Armed::no};
     if (verb == Verb::cluster_stop) return ClusterTargetSet{TargetRole::stopped};
     if (verb == Verb::cluster_start) return ClusterTargetSet{TargetRole::running};
-    if (verb == Verb::recovery) return RecoveryPolicySet{proposed_recovery(state.recovery)};
+    if (verb == Verb::recovery) {
+        RecoveryPolicy policy = proposed_recovery(state.recovery);
+        if (errand.event.length > Duration::zero()) policy.storage_timeout = errand.event.length;
+        return RecoveryPolicySet{std::move(policy)};
+    }
     if (verb == Verb::rekey) return KeyAdded{keys_.draw(state.keys)};
     if (verb == Verb::invite || verb == Verb::join) return invitation_of(errand, asked, why_not);
     if ((verb == Verb::vm_start && errand.event.nodes.empty()) || verb == Verb::vm_stop)

@@ -113,6 +113,18 @@ TEST_CASE("agreement: a condemned node is switched off by one order, and a recei
     CHECK(world.fault() == "");
 }
 
+TEST_CASE("agreement: a person's fence does not wait for a bus that is slow to load a key") {
+    FencedWorld world;
+    const MemberId leader = world.coordinator();
+    const MemberId target = world.follower();
+    for (const MemberId member : world.running()) world.stall_bus_keys(member, member != leader);
+    REQUIRE(world.fate(world.ask(leader, KeyAdded{key(2)})) == "accepted");
+    const Condemned wish{.member = target, .incarnation = Incarnation(1), .user = "alice"};
+    CHECK(world.fate(world.ask(leader, wish)) == "accepted");
+    CHECK(world.state(leader.value).key_waiting == KeyNumber{2});
+    CHECK(world.fault() == "");
+}
+
 TEST_CASE("agreement: whom a person wants off is not acquitted for being heard") {
     FencedWorld world;
     const MemberId leader = world.coordinator();

@@ -258,6 +258,25 @@ TEST_CASE("agreement: a new key waits for a bus that is slow to load it") {
     }
 }
 
+TEST_CASE("agreement: all members name a bus that is slow to load a key") {
+    AgreementWorld world(10);
+    world.grow_to(3);
+    const MemberId leader = world.coordinator();
+    const MemberId slow = world.follower();
+    const MemberId third = id(6 - leader.value - slow.value);
+    world.stall_bus_keys(slow, true);
+    CHECK(world.fate(world.ask(leader, KeyAdded{key(2)})) == "accepted");
+    world.run(5s);
+    for (int number = 1; number <= 3; ++number) {
+        CHECK(world.member(number).is_slow_to_load_keys(slow));
+        CHECK_FALSE(world.member(number).is_slow_to_load_keys(third));
+    }
+    world.stall_bus_keys(slow, false);
+    world.run(2s);
+    CHECK_FALSE(world.member(leader.value).is_slow_to_load_keys(slow));
+    CHECK(world.fault() == "");
+}
+
 TEST_CASE("agreement: no key is dropped while a slow bus still sends with it") {
     for (const bool coordinates : {false, true}) {
         for (const bool removes : {false, true}) {

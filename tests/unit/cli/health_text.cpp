@@ -1,11 +1,11 @@
 // `inquest status` names each fault once, and the screens fit a terminal of 80 columns.
 #include "heartbeat/cli/text/health_text.hpp"
 
-#include "heartbeat/cli/setup/steps/shared_advice.hpp"
 #include "heartbeat/cli/text/codes_text.hpp"
 #include "heartbeat/cli/text/event_text.hpp"
 #include "heartbeat/cli/text/nodes_text.hpp"
 #include "heartbeat/cli/text/paths_text.hpp"
+#include "heartbeat/cli/text/shared_advice.hpp"
 #include "heartbeat/cli/text/status_text.hpp"
 #include "tests/unit/cli/drawn.hpp"
 
@@ -59,11 +59,11 @@ TEST_SUITE("cli health text") {
               "Health: OK.\n");
     }
 
-    TEST_CASE("setup gives the same advice for several nodes once") {
+    TEST_CASE("the same advice for several nodes is given once") {
         const auto lacks = [](const std::string& node, const char* what) {
             return api::Item{{.node = node, .what = node + " lacks " + what}};
         };
-        const auto shared = setup::shared_advice(
+        const auto shared = shared_advice(
             {lacks("n1", "NTP"), lacks("n2", "kdump"), lacks("n2", "NTP"), lacks("n3", "NTP")});
         REQUIRE(shared.size() == 2);
         CHECK(shared[0].what == "n1 lacks NTP (the same on n2 and n3)");

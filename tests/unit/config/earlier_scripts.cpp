@@ -83,4 +83,17 @@ TEST_CASE("cluster.toml: a boot_grace that release 0.1 accepted is raised to con
     CHECK_FALSE(with_timing("11s", "5s").has_value());
 }
 
+TEST_CASE("cluster.toml: a file without `watchdog` gets one that outlasts condemn_after") {
+    CHECK(with_timing("3s", "30s").value().cluster.timing == Timing{});
+    CHECK(with_timing("5500ms", "30s").value().cluster.timing.watchdog == 15s);
+    CHECK(with_timing("10s", "30s").value().cluster.timing == Timing::founding());
+    CHECK(with_timing("1h", "1h").value().cluster.timing.watchdog == 23s);
+    const auto named =
+        read_cluster_alone(cluster + "[timing]\ncondemn_after = '10s'\nwatchdog = '10s'\n");
+    const auto fast =
+        read_cluster_alone(cluster + "[timing]\ncondemn_after = '10s'\nlease = '10s'\n");
+    CHECK(fast.value().cluster.timing.watchdog == 10s);
+    CHECK(named.value().cluster.timing.watchdog == 10s);
+}
+
 }  // namespace inquest::config::earlier_scripts_test

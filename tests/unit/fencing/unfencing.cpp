@@ -55,8 +55,20 @@ TEST_CASE("unfencing: which boot orders it") {
     }
 }
 
-TEST_CASE("unfencing: a device that is new beside VMs is only asked for its status") {
+TEST_CASE("unfencing: a device that is new beside VMs lifts a cut that it shows") {
     StorageNode node;
+    node.guests = RunningVms::some;
+    node.has_only_own_vms = true;
+    REQUIRE(node.look() == "status");
+    node.answer(Outcome::is_off);
+    CHECK(node.look() == "on");
+}
+
+TEST_CASE("unfencing: a reservation that is new beside VMs is only asked for its status") {
+    StorageNode node;
+    FenceDevice san = *node.state().device("san");
+    san.agent = "fence_scsi";
+    node.told.told.accept(FenceDeviceSet{san});
     node.guests = RunningVms::some;
     REQUIRE(node.look() == "status");
     node.answer(Outcome::is_off);

@@ -141,7 +141,7 @@ TEST_SUITE("forecast") {
         CHECK(after(Fault::power_and_bmc) ==
               "never: its BMC has no power, and its watchdog is not trusted");
         CHECK(advice() ==
-              Words{"power-strip 14", "board-watchdog 48", "trust-watchdog 172", "panic 5"});
+              Words{"power-strip 14", "board-watchdog 76", "trust-watchdog 172", "panic 5"});
     }
 
     TEST_CASE_FIXTURE(Rack, "a VM that keeps running rules the watchdog out") {
@@ -372,7 +372,7 @@ TEST_SUITE("forecast") {
 
     TEST_CASE_FIXTURE(Rack, "lost storage has a forecast once a VM recovers from it") {
         CHECK(after(ServiceFault::storage_fails).empty());
-        state.recovery = {.on_storage_loss = OnStorageLoss::recover};
+        state.recovery = {.on_storage_loss = OnStorageLoss::recover, .storage_timeout = 20s};
         CHECK(after(ServiceFault::storage_fails).starts_with("25: its VMs are powered off"));
         CHECK(after(ServiceFault::storage_hangs).starts_with("29: it is fenced after 20s"));
         inputs.vms.front().is_on_san = true;
@@ -386,7 +386,7 @@ TEST_SUITE("forecast") {
     }
 
     TEST_CASE_FIXTURE(Rack, "OSDs that are cut off with a node delay its fence for lost storage") {
-        state.recovery = {.on_storage_loss = OnStorageLoss::recover};
+        state.recovery = {.on_storage_loss = OnStorageLoss::recover, .storage_timeout = 20s};
         inputs.vms.front().is_on_rbd = true;
         CHECK(after(ServiceFault::storage_hangs)
                   .starts_with("107: it is fenced after 1m12s (sooner"));
@@ -466,6 +466,8 @@ TEST_SUITE("forecast") {
         CHECK_MESSAGE(length() == alone + 2s, "Proxmox VE has the same rounds");
         ++state.vms.list[0].settings.priority;
         CHECK(length() == alone + 2500ms);
+        inputs.starts_at_once = 1;
+        CHECK(after(Fault::hang).find("its VMs start in 20 rounds") != std::string::npos);
     }
 
     TEST_CASE_FIXTURE(Rack, "a crash has a forecast if a VM may be restarted") {

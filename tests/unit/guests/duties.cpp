@@ -121,6 +121,21 @@ TEST_CASE("duties: --keep-vms stops no VM that level 4 still lists as hibernated
     CHECK(word(goal_of(told.told.state, told.vm(1), n1)) == "stop");
 }
 
+TEST_CASE("duties: the backup of a stopped VM may finish, unless the cluster stops") {
+    VmsTold told = with_one();
+    told.accept(guarded(2));
+    told.accept(given(1, 1));
+    DefinitionDigests digests;
+    const auto may_finish = [&] {
+        return desired_state_of(told.told.state, n1, digests).vms.at(0).may_finish_backup;
+    };
+    CHECK_FALSE(may_finish());
+    told.accept(VmTargetSet{uuid(1), TargetRole::stopped});
+    CHECK(may_finish());
+    told.accept(ClusterTargetSet{TargetRole::stopped});
+    CHECK_FALSE(may_finish());
+}
+
 TEST_CASE("duties: all VMs are named, with their owner and what they are started from") {
     VmsTold told = with_one();
     VmSettings paused = vm_settings();

@@ -21,7 +21,7 @@ struct Leaving : Service {
         host(2).is_leaving = true;
     }
     void announce(QuorumOutlook outlook) {
-        host(2).quorum = outlook;
+        for (placement::Host& one : hosts) one.quorum = outlook;
         host(2).findings = std::make_shared<const placement::Findings>(
             guests::shutdown_findings(state, id(2), hosts, status));
     }
@@ -53,6 +53,29 @@ TEST_CASE("going down: the end of the quorum takes all VMs along, and none moves
     }
     CHECK_FALSE(cluster.goes_down(1));
     CHECK(events().at(0).is_over);
+}
+
+TEST_CASE("going down: a host that keeps its lease keeps its VMs, and takes those that move") {
+    Leaving cluster;
+    cluster.announce(QuorumOutlook::ends);
+    cluster.host(3).quorum = QuorumOutlook::kept;
+    CHECK(cluster.goes_down(1));
+    CHECK_FALSE(cluster.goes_down(2));
+    cluster.host(1).quorum = QuorumOutlook::kept;
+    CHECK_FALSE(cluster.goes_down(1));
+}
+
+TEST_CASE("going down: a reboot that waits keeps its vote, and says for whom") {
+    Leaving cluster;
+    cluster.status.powers_off = false;
+    cluster.host(3).is_leaving = true;
+    cluster.announce(QuorumOutlook::doubtful);
+    wire::DesiredState desired{.member = id(2)};
+    guests::add_shutdowns(cluster.state, cluster.hosts, desired);
+    CHECK(desired.vote_needed);
+    guests::ServiceWatch watch;
+    CHECK(watch.update_from(cluster.state, cluster.hosts, {}, 0).at(0).text ==
+          "the reboot of n2 waits until n3 is back");
 }
 
 TEST_CASE("going down: the other hosts stay for unguarded guests that a guard has delayed") {

@@ -33,6 +33,15 @@ TEST_CASE("a quorum of two in three needs a member once another is gone") {
     CHECK(needs(0));
 }
 
+TEST_CASE("needed members: a quorum that is lost already spares no host") {
+    Service cluster;
+    wire::Quorum stuck{.name = "Ceph", .needed = 2};
+    SUBCASE("it has no voters") {}
+    SUBCASE("its last voter is no member") { stuck.voters.push_back({{"outsider"}}); }
+    CHECK(guests::needed_members(cluster.told.state, cluster.hosts, {stuck}).size() ==
+          cluster.told.state.members.size());
+}
+
 TEST_CASE("a quorum may need a member under another name") {
     Service cluster;
     ClusterState& state = cluster.told.state;

@@ -1,6 +1,7 @@
 #include "heartbeat/guests/port_evidence.hpp"
 
 #include "heartbeat/guests/service_report.hpp"
+#include "tests/unit/core/detector/views.hpp"
 
 #include <doctest/doctest.h>
 
@@ -29,6 +30,28 @@ struct Port {
 constexpr PortTraffic quiet{.is_listening = true, .has_asked = true};
 constexpr PortTraffic busy{.is_listening = true, .has_frames = true, .has_asked = true};
 
+TEST_CASE("silent path: a third node shows that the fault is this node's") {
+    using test::Views;
+    const auto silence = [](const Views& views) {
+        return own_silence(0, views.matrix(), views.roster(), Views::now);
+    };
+    CHECK(silence(Views(3, 2).says(1, 2, "sf").says(1, 3, "sf")) == OwnSilence::deaf);
+    CHECK(silence(Views(3, 2).says(2, 1, "sf").says(3, 1, "sf")) == OwnSilence::mute);
+    CHECK(silence(Views(3, 2).says(1, 2, "sf")) == OwnSilence::none);
+    CHECK(silence(Views(3, 2).says(1, 2, "tf").says(1, 3, "tf")) == OwnSilence::none);
+    CHECK(silence(Views(3, 2).says(1, 2, "sf").says(1, 3, "ss").absent(3)) == OwnSilence::unclear);
+    SUBCASE("after a start, the peers are heard on the other path only") {
+        CHECK(silence(Views(3, 2).says(1, 2, "uf").says(1, 3, "uf")) == OwnSilence::deaf);
+        CHECK(silence(Views(3, 2).says(2, 1, "uf").says(3, 1, "uf")) == OwnSilence::mute);
+    }
+    SUBCASE("another node has the same fault") {
+        Views views(4, 2);
+        for (const int peer : {2, 3, 4}) views.says(1, peer, "sf");
+        for (const int peer : {1, 3, 4}) views.says(2, peer, "sf");
+        CHECK(silence(views) == OwnSilence::deaf);
+    }
+}
+
 TEST_CASE("silent path: the uplink is lost while no frame arrives") {
     Port port;
     CHECK(port.after(60, {}).state == State::unknown);
@@ -52,7 +75,10 @@ TEST_CASE("silent path: ARP tells a firewall from a card that sends nothing") {
 TEST_CASE("silent path: a bond has time to change its leg") {
     Port port;
     port.suspect.is_bond = true;
-    CHECK(port.after(20, quiet).state == State::unknown);
+    for (int second = 0; second < 20; ++second) {
+        CHECK(port.after(1, quiet).state == State::unknown);
+        CHECK(port.uplinks.is_failing({{}, "br0"}));
+    }
     CHECK(port.after(1, quiet).state == State::lost);
 }
 

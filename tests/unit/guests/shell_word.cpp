@@ -13,4 +13,11 @@ TEST_CASE("shell word: a name gets quotes only where a shell needs them") {
     CHECK(shell_word("") == "''");
 }
 
+TEST_CASE("a name that looks like an option comes last in a command") {
+    CHECK(shell_name("web", "n2", "--restart") == "web n2 --restart");
+    CHECK(shell_name("my vm") == "'my vm'");
+    CHECK(shell_name("-old") == "-- -old");
+    CHECK(shell_name("-old one", "n2", "--restart") == "--restart -- '-old one' n2");
+}
+
 }  // namespace inquest::shell_word_test

@@ -52,6 +52,15 @@ TEST_CASE("health: an item names its cause") {
         CHECK(says("it lost the storage of its VMs; bmc-n3"));
         CHECK(says("Restore the access of n3 to its storage."));
     }
+    SUBCASE("the reason why a fenced node stays off") {
+        view.lose_n3(11s);
+        view.n3().condemned = {.receipt = Receipt::power_off};
+        CHECK(says("n3 will be powered on"));
+        CHECK_FALSE(says("inquest fence on"));
+        view.n3().condemned->stays_off = "it has failed twice within a day";
+        CHECK(says("n3 stays off, because it has failed twice within a day"));
+        CHECK(says("inquest fence on n3"));
+    }
     SUBCASE("a VM that a drain has left behind") {
         view.n3().maintenance = true;
         CHECK(says("still runs 101 (web)"));

@@ -225,6 +225,10 @@ TEST_CASE("checks: a node without quorum says what becomes of its VMs") {
     view.status.quorate = false;
     const auto impact = [&] { return view.after().list.findings.at(0).impact; };
     CHECK(impact() == "Unless the quorum returns, n3 halts 1 VM within 29 s.");
+    view.status.lease = {30s, 2, {{"n1", 20s}, {"n2", 20s}, {"n3", 0s}, {"n4", 100ms}}};
+    CHECK(impact().starts_with("The VMs of n3 keep running"));
+    view.status.lease.grants.back().age = 3s;
+    CHECK(impact().starts_with("Unless the quorum returns"));
     view.vms.vms[0].on_isolation = OnIsolation::keep_running;
     CHECK(impact() == "n3 starts no guarded VM until the quorum returns.");
     view.status.armed = false;

@@ -46,6 +46,7 @@ struct Rack {
 
     std::vector<api::Item> items(std::size_t asked = 0, Duration later = {}) {
         std::vector<api::HostReport> reports;
+        reports.reserve(views.size());
         for (NodeView& view : views) reports.push_back(view.after(later).report);
         std::erase_if(reports,
                       [&](const auto& one) { return one.node == views[asked].status.node; });

@@ -77,6 +77,73 @@ TEST_CASE("ledger: a candidate asks for votes when its own is durable") {
     CHECK(one.ledger.role() == Role::leader);
 }
 
+TEST_CASE("ledger: a candidate counts a vote that comes after its timeout") {
+    LedgerOne one;
+    one.wait(1s);
+    one.receive(2, 0, VoteReply{would_you, LedgerOne::yes});
+    one.wait(2s);
+    one.persisted();
+    one.wait(3s);
+    CHECK(one.sent<VoteRequest>(2).back().stage == give);
+    one.wait(2s);
+    CHECK(one.sent<VoteRequest>(2).back().stage == would_you);
+    one.receive(2, 1, VoteReply{give, LedgerOne::yes});
+    CHECK(one.ledger.role() == Role::leader);
+    CHECK(one.ledger.term() == Term(1));
+}
+
+TEST_CASE("ledger: a candidate that has lost its election begins the next one") {
+    LedgerOne one;
+    one.wait(1s);
+    one.receive(2, 0, VoteReply{would_you, LedgerOne::yes});
+    one.persisted();
+    one.wait(1s);
+    one.receive(3, 1, VoteReply{would_you, LedgerOne::yes});
+    CHECK(one.ledger.term() == Term(2));
+}
+
+TEST_CASE("ledger: a voter neither canvasses nor promises while a slow election lasts") {
+    LedgerOne one;
+    one.receive(2, 1, VoteRequest{give, Index(0), Term(0)});
+    one.wait(5s);
+    one.receive(3, 1, VoteRequest{would_you, Index(0), Term(0)});
+    one.persisted();
+    CHECK(one.sent<VoteRequest>(2).empty());
+    CHECK(one.sent<VoteReply>(3).at(0).answer == LedgerOne::no);
+    one.wait(1s);
+    one.receive(3, 1, VoteRequest{would_you, Index(0), Term(0)});
+    CHECK(one.sent<VoteReply>(3).at(1).answer == LedgerOne::no);
+    one.wait(6s);
+    one.receive(3, 1, VoteRequest{would_you, Index(0), Term(0)});
+    CHECK(one.sent<VoteReply>(3).at(2).answer == LedgerOne::yes);
+}
+
+TEST_CASE("ledger: a follower's slow write does not end the leader's term") {
+    LedgerOne follower;
+    const Append append{Index(0), Term(0), Index(0), {command(1, 1)}};
+    follower.receive(2, 1, Append{Index(0), Term(0), Index(0), {}});
+    follower.persisted();
+    follower.forget();
+    follower.receive(2, 1, append);
+    CHECK(follower.all<Send>().empty());
+    follower.wait(200ms);
+    follower.receive(2, 1, append);
+    CHECK(follower.sent<AppendAccepted>(2).empty());
+    const AppendRefused sign = follower.sent<AppendRefused>(2).at(0);
+
+    LedgerOne leader;
+    leader.lead();
+    for (int i = 0; i < 20; ++i) {
+        leader.receive(2, 1, sign);
+        leader.wait(200ms);
+    }
+    CHECK(leader.ledger.role() == Role::leader);
+    CHECK(leader.ledger.committed() == Index(0));
+    CHECK(leader.ledger.heard(member(2)) == Instant{});
+    leader.wait(1s);
+    CHECK(leader.ledger.role() == Role::follower);
+}
+
 TEST_CASE("ledger: a leader sends before its own write, and counts itself after it") {
     LedgerOne one;
     one.lead();

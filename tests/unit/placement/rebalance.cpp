@@ -106,6 +106,7 @@ TEST_CASE("rebalance: some VMs stay where they are") {
     REQUIRE(cluster.moves() == "vm1->n2 ");
     GuardedVm& vm = *cluster.told.state.vms.vm(uuid(1));
     SUBCASE("only a restart moves it") { cluster.report(1, Fact::needs_restart, 1, "a device"); }
+    SUBCASE("a backup locks it") { cluster.report(1, Fact::has_job, 1); }
     SUBCASE("it does not run") { cluster.running.erase(uuid(1)); }
     SUBCASE("its disk hangs") { cluster.report(1, Fact::storage_hung, 1, "/srv"); }
     SUBCASE("huge pages") { cluster.report(1, Fact::huge_pages, 1, "2M"); }

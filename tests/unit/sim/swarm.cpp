@@ -56,9 +56,10 @@ TEST_CASE("drawn clusters are sound, and every verb of the world comes up") {
     }
     CHECK(sizes == std::set<std::size_t>{3, 4, 5, 6, 7});
     // All but the two questions, and devices that lie: nothing can be kept with those. Only a
-    // story takes the emulator away.
+    // story takes the emulator away, or makes a disk slow.
     CHECK_FALSE(verbs.contains(Verb::emulator));
-    CHECK(verbs.size() == static_cast<std::size_t>(Verb::end) + 1 - 4);
+    CHECK_FALSE(verbs.contains(Verb::disk_slow));
+    CHECK(verbs.size() == static_cast<std::size_t>(Verb::end) + 1 - 5);
 }
 
 TEST_CASE("half of the worlds are three or four nodes of Proxmox VE with Ceph and a bond") {
@@ -150,7 +151,8 @@ TEST_CASE("the judges book each second of downtime under its true cause") {
         {"5s uplink n1 off\n", Downtime::not_asked},
         {"5s storage-stall n1 1m\n", Downtime::not_asked},
         {"5s storage-stall all 1m\n", Downtime::no_node_fits},
-        {"5s storage-holds-writes n1 1m\n", Downtime::held_writes},
+        {"5s storage-holds-writes all 1m\n", Downtime::held_writes},
+        {"5s storage-holds-writes n1 1m\n", Downtime::not_asked},
         {"fence bmc\n3s recovery\n3s shutdown n2\n5s storage-stall n1 1m\n", Downtime::host_needed},
     };
     for (const Row& row : rows) {

@@ -118,7 +118,8 @@ TEST_SUITE("sim.timeline") {
         for (const VerbEntry& entry : verbs()) {
             if (!entry.verb || *entry.verb == Verb::end) continue;
             CAPTURE(entry.word);
-            if (entry.shape != Shape::nothing) CHECK(wrong("5s " + std::string(entry.word)) != "");
+            if (entry.shape != Shape::nothing && entry.shape != Shape::length_or_nothing)
+                CHECK(wrong("5s " + std::string(entry.word)) != "");
             CHECK(wrong("5s " + std::string(entry.word) + " nowhere") != "");
         }
     }

@@ -148,6 +148,7 @@ class Drawing {
                 event.nodes = {random_.next() % cluster_.members.size()};
                 [[fallthrough]];
             case Shape::vms: event.vms = vms(); break;
+            case Shape::length_or_nothing: event.length = std::chrono::seconds(20); break;
             case Shape::nothing: break;
         }
         return event;

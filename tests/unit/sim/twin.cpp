@@ -67,21 +67,40 @@ TEST_CASE("twin: its own outage excuses a restart only if it comes at about that
     CHECK(judge_twins(twins, {}, run_ends) == TwinVerdict::harmed);
 }
 
-TEST_CASE("twin: a second fault while a host is off for its storage is bad luck, if unannounced") {
-    Twins twins = restarted_after_a_move();
-    twins.hosts_down = {{dawn + 70s, {2}}};
-    Events events{{.when = 80s, .verb = Verb::shutdown, .nodes = {0}}};
-    CHECK(judge_twins(twins, events, run_ends) == TwinVerdict::harmed);
-    events.push_back({.when = 40s, .verb = Verb::storage_stall, .nodes = {2}});
-    CHECK(judge_twins(twins, events, run_ends) == TwinVerdict::unlucky);
-    events.push_back({.when = 20s, .verb = Verb::maintenance, .nodes = {0}, .word = "on"});
-    CHECK(judge_twins(twins, events, run_ends) == TwinVerdict::harmed);
+TEST_CASE("twin: a second fault after another host's storage fault is no bad luck") {
+    const Events events{{.when = 40s, .verb = Verb::storage_stall, .nodes = {2}},
+                        {.when = 80s, .verb = Verb::shutdown, .nodes = {0}}};
+    CHECK(judge_twins(restarted_after_a_move(), events, run_ends) == TwinVerdict::harmed);
 }
 
 TEST_CASE("twin: a guest that never comes back is harmed too") {
     Twins twins = restarted_after_a_move();
     twins.with_remedies.has_rebooted = false;
     CHECK(judge_twins(twins, {}, run_ends) == TwinVerdict::harmed);
+}
+
+TEST_CASE("twin: minutes of further downtime need a fault after the first remedy") {
+    Twins twins = restarted_after_a_move();
+    twins.without.served_until = dawn + 50s;
+    twins.first_remedy = dawn + 60s;
+    Events events{{.when = 30s, .verb = Verb::storage_stall, .nodes = {0}}};
+    twins.with_remedies.loss.downtime = 100s;
+    CHECK(judge_twins(twins, events, run_ends) == TwinVerdict::no_worse);
+    twins.with_remedies.loss.downtime = 130s;
+    CHECK(judge_twins(twins, events, run_ends) == TwinVerdict::delayed);
+    events.push_back({.when = 70s, .verb = Verb::power_off, .nodes = {1}});
+    CHECK(judge_twins(twins, events, run_ends) == TwinVerdict::no_worse);
+}
+
+TEST_CASE("twin: a stall within the timeout is a hiccup, and a longer one is a break") {
+    const auto scenario = read(
+        "topology 3 lan-a:udp:sw-a\nvms 1\n10s storage-stall n1 15s\n"
+        "40s storage-stall n1 25s\n70s end\n");
+    REQUIRE(scenario);
+    ServiceRecord record(20s);
+    run(*scenario, Authentication::sampled, {&record});
+    CHECK(record.vms().at(1).served_until > dawn + 39s);
+    CHECK(record.vms().at(1).served_until < dawn + 41s);
 }
 
 TEST_CASE("twin: a health check trades a hung guest's downtime for a reboot") {
@@ -94,6 +113,8 @@ TEST_CASE("twin: a health check trades a hung guest's downtime for a reboot") {
     CHECK(outcome.twin.without.reboots == 0);
     CHECK(outcome.twin.without.downtime >= 90s);
     CHECK(outcome.twin.better == 1);
+    const RemedyRow& row = outcome.twin.by_remedy.at(Remedy::health_check);
+    CHECK((row.vms == 1 && row.more_reboots == 1 && row.cured == 1 && row.gain > 10s));
 }
 
 TEST_CASE("twin: a world without remedies has none") {

@@ -82,6 +82,18 @@ TEST_CASE("domain disks: what the guest writes to") {
     }
 }
 
+TEST_CASE("domain disks: a medium on a virtio queue may hold the guest's requests") {
+    const auto holds = [](const std::string& source, const std::string& bus) {
+        return disks_of(domain_with("<disk type='file' device='cdrom'>" + source +
+                                    "<target dev='sda' bus='" + bus + "'/></disk>"))
+            .at(0)
+            .may_hold_requests();
+    };
+    CHECK(holds("<source file='/a.iso'/>", "scsi"));
+    CHECK_FALSE(holds("<source file='/a.iso'/>", "sata"));
+    CHECK_FALSE(holds("", "scsi"));
+}
+
 TEST_CASE("domain disks: a running domain names the images below, and where it is copied to") {
     const std::vector<Disk> disks = disks_of(domain_with(
         "<disk type='file'><driver cache='directsync'/><source file='/top'/>"

@@ -178,7 +178,7 @@ TEST_CASE("moves: an aborted migration ends the move, and restarts nothing") {
     SUBCASE("by a cancel") { node.move.request.is_cancelled = true; }
     SUBCASE("for a lost target") {
         node.move.destination = Target::silent;
-        node.move.report_age = 9s;
+        node.move.report_age = 13s;
     }
     SUBCASE("after its timeout") {
         node.move.request.is_live_only = true;
@@ -275,6 +275,22 @@ TEST_CASE("moves: a paused guest that may restart is resumed for its shutdown") 
     node.wait(11s);
     node.leave();
     CHECK(node.done == Actions{VmAction::resume, VmAction::shut_down});
+}
+
+TEST_CASE(
+    "moves: a stall delays the power-off for failed storage, and only its return cancels it") {
+    LocalVm vm{.uuid = web,
+               .desired = wire::DesiredVm{.goal = wire::VmGoal::leave, .ownership_index = 4}};
+    vm.desired->move.request.cause = MoveCause::storage;
+    vm.text.complete = true;
+    vm.listed_at = at(1s);
+    vm.record = VmRecord{4, RecordedState::started};
+    vm.actual = ListedVm{.uuid = web, .run_state = ListedVm::RunState::io_error, .marked = true};
+    vm.disk_fault = {web, wire::DiskFault::State::hung, "/srv", "reads hang"};
+    const HostContext host{.driver = libvirt_xml(), .now = at(2s), .leased = true};
+    CHECK(decide(vm, host).why == "it waits until each of its disks has answered");
+    vm.disk_fault.reset();
+    CHECK(decide(vm, host).why == "its move has failed: its storage answers again");
 }
 
 }  // namespace

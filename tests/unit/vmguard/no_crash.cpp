@@ -109,6 +109,63 @@ TEST_CASE("no crash: a guest that powers off during its backup boots in the same
     CHECK(node.reports() == std::vector{What::shut_down});
 }
 
+TEST_CASE("no crash: a guest that panics during its backup boots in the same QEMU, and counts") {
+    Owner node;
+    SUBCASE("by default") {}
+    SUBCASE("with stay-off") {
+        node.adjust = [](wire::DesiredVm& duty) { duty.stays_off = true; };
+        node.wait(1s);
+    }
+    node.has_backup = true;
+    node.run_state = RunState::crashed;
+    node.fault = ListedVm::Fault::panic;
+    node.settle();
+    CHECK(node.done == std::vector{VmAction::resume});
+    CHECK(node.reports() == std::vector{What::crashed});
+}
+
+TEST_CASE("no crash: a panic during a backup counts once if a listing overtakes the reset") {
+    Owner node;
+    node.holds = node.has_backup = true;
+    node.run_state = RunState::crashed;
+    node.fault = ListedVm::Fault::panic;
+    node.settle();
+    node.run_state = RunState::running;
+    node.fault = {};
+    node.show();
+    node.finish(VmAction::resume);
+    node.settle();
+    CHECK(node.reports() == std::vector{What::crashed});
+}
+
+TEST_CASE("no crash: a guest that has obeyed a stop during a long backup has had no power cut") {
+    Owner node;
+    node.adjust = [](wire::DesiredVm& duty) { duty.may_finish_backup = true; };
+    node.say(Goal::stop, 4, 1h);
+    node.settle();
+    node.has_backup = true;
+    node.run_state = RunState::crashed;
+    node.end = End::shut_down;
+    node.wait(10min);
+    node.has_backup = false;
+    node.settle();
+    CHECK(node.seen().state == wire::VmState::gone);
+    CHECK(node.seen().why.empty());
+}
+
+TEST_CASE("no crash: a stop leaves the QEMU to its backup, unless the cluster stops") {
+    for (const bool may_finish : {true, false}) {
+        Owner node;
+        node.adjust = [&](wire::DesiredVm& duty) { duty.may_finish_backup = may_finish; };
+        node.has_backup = true;
+        node.run_state = RunState::crashed;
+        node.say(Goal::stop, 4, 1h);
+        node.wait(10min);
+        CHECK(node.was(VmAction::destroy) == !may_finish);
+        CHECK(node.seen().state == (may_finish ? wire::VmState::stopping : wire::VmState::gone));
+    }
+}
+
 TEST_CASE("no crash: with stay-off the QEMU of a backup is left alone") {
     Owner node;
     node.adjust = [](wire::DesiredVm& duty) { duty.stays_off = true; };

@@ -258,6 +258,20 @@ TEST_CASE("proxmox: only a backup keeps the QEMU of a guest that has powered off
     CHECK_FALSE(guest.listed().is_kept_for_backup);
 }
 
+TEST_CASE("proxmox: a backup keeps the QEMU of a failed guest, and forbids a move by restart") {
+    FakeGuest guest;
+    guest.qemu = "running";
+    CHECK(guest.listed().restart_blocker.empty());
+    guest.file.lock = "backup";
+    CHECK(guest.listed().restart_blocker == "it is locked (backup)");
+    for (const char* status : {"guest-panicked", "watchdog"}) {
+        guest.qemu = status;
+        CHECK(guest.listed().is_kept_for_backup);
+    }
+    guest.qemu = "internal-error";  // QEMU itself has failed
+    CHECK_FALSE(guest.listed().is_kept_for_backup);
+}
+
 TEST_CASE("proxmox: only the owner with a lease gets a permit") {
     FakeGuest guest;
     SUBCASE("no lease") { guest.has_lease = false; }

@@ -241,6 +241,29 @@ TEST_CASE("shutdown: a guest gets its button while its time still fits into syst
     CHECK(node.was(VmAction::shut_down));
 }
 
+TEST_CASE("shutdown: a reboot waits for other hosts only while its guests keep ten minutes") {
+    Stopping node;
+    node.reconciler.cancel_shutdown();
+    node.duty.is_undecided = true;
+    node.reconciler.shut_down(node.now(), {.is_reboot = true, .time_limit = 13min});
+    node.report_for(45s, Goal::run);
+    CHECK_FALSE(node.reconciler.status(node.now()).is_hurried);
+    node.report_for(10s, Goal::run);
+    CHECK(node.reconciler.status(node.now()).is_hurried);
+}
+
+TEST_CASE("shutdown: a timeout that could never fit does not end a reboot's wait") {
+    for (const Duration timeout : {24min, 30min}) {
+        Stopping node;
+        node.adjust = [&](wire::DesiredVm& vm) { vm.shutdown_timeout = timeout; };
+        node.reconciler.cancel_shutdown();
+        node.duty.is_undecided = true;
+        node.reconciler.shut_down(node.now(), {.is_reboot = true});
+        node.report_for(70s, Goal::run);
+        CHECK(node.reconciler.status(node.now()).is_hurried == (timeout == 24min));
+    }
+}
+
 TEST_CASE("shutdown: an unguarded guest that starts later stops before a guarded one") {
     Stopping node;
     const VmUuid client{std::byte{201}};

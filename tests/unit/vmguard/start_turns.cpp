@@ -102,6 +102,15 @@ TEST_CASE_FIXTURE(Crowded, "start turns: four at once, in the order in which the
     CHECK(starts_within(200ms) == Numbers{1, 2});
 }
 
+TEST_CASE_FIXTURE(Crowded, "start turns: inquestd learns the limit, and which VMs wait") {
+    listing.starts_at_once = 2;
+    CHECK(starts_within(5s) == Numbers{6, 7});
+    const wire::GuardStatus status = reconciler.status(now());
+    CHECK(status.starts_at_once == 2);
+    CHECK(status.services.at(4).awaits_start_turn);
+    CHECK_FALSE(status.services.at(5).awaits_start_turn);
+}
+
 TEST_CASE_FIXTURE(Crowded, "start turns: a higher priority passes those that the node got first") {
     listing.starts_at_once = 1;
     duty.vms.at(0).priority = 5;

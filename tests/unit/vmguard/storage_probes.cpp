@@ -48,7 +48,12 @@ struct Node {
             }
             count.writes += guest_work.writes;
             count.flushes += guest_work.flushes;
-            for (const VmUuid& vm : tasks.write_counts) probes.counted(vm, {{"vda", count}});
+            for (const VmUuid& vm : tasks.write_counts) probes.counted(vm, {{counted_disk, count}});
+            ended_requests += guest_reads;
+            queue_checks += tasks.queue_checks.size();
+            for (const VmUuid& vm : tasks.queue_checks)
+                probes.checked(vm, is_queue_busy ? domain::BusyQueues{{"0", ended_requests}}
+                                                 : domain::BusyQueues{});
             read(tasks.disk_reads);
         }
     }
@@ -117,6 +122,11 @@ struct Node {
     std::uint32_t mount = 1;
     domain::WriteCount guest_work;  ///< on "own", in each second
     domain::WriteCount count;
+    std::string counted_disk = "vda";
+    bool is_queue_busy = false;
+    std::uint64_t guest_reads = 0;  ///< that end in each second
+    std::uint64_t ended_requests = 0;
+    std::size_t queue_checks = 0;
     std::size_t relieved = 0;  ///< the VMs whose storage has ended a silence
     std::size_t reads = 0;
     Instant now = Instant() + 1h;
@@ -197,6 +207,59 @@ TEST_CASE("storage probes: the writes of a guest refute the reads, as long as th
         node.run(20s);
         CHECK(node.fault() == "hung");
     }
+}
+
+TEST_CASE("storage probes: a request that waits for the timeout hangs, although reads pass") {
+    for (const bool is_on_san : {false, true}) {
+        Node node(is_on_san);
+        node.is_queue_busy = true;
+        CHECK(node.faults_during(is_on_san ? 40s : 20s) == "doubtful");
+        node.run(8s);
+        REQUIRE(node.fault() == "hung");
+        CHECK(node.probes.fault_of(node.vms.front(), 20s, node.now)->unwritten ==
+              std::vector<std::string>{"/srv"});
+        node.is_queue_busy = false;
+        node.run(2s);
+        CHECK(node.fault().empty());
+    }
+}
+
+TEST_CASE("storage probes: a busy queue alone is no fault") {
+    const std::array<void (*)(Node&), 6> excuses{
+        [](Node& node) { node.counted_disk = "vdb"; },
+        [](Node& node) { node.guest_reads = 1; },
+        [](Node& node) {
+            node.guest_work = {1, 1};
+        },
+        [](Node& node) { node.vms.front().actual->has_job = true; },
+        [](Node& node) { node.vms.front().is_pool_full = true; },
+        [](Node& node) { node.vms.front().actual->run_state = ListedVm::RunState::paused; }};
+    for (const auto excuse : excuses) {
+        Node node;
+        node.is_queue_busy = true;
+        excuse(node);
+        CHECK(node.faults_during(2min).empty());
+    }
+}
+
+TEST_CASE("storage probes: a storage counts as written after a whole timeout of writes") {
+    Node node;
+    const auto is_written = [&] {
+        return !node.probes.written({node.vms.back().uuid}, 20s, node.now).empty();
+    };
+    node.guest_work = {1, 1};
+    node.run(19s);
+    CHECK_FALSE(is_written());
+    node.queue_checks = 0;
+    node.run(7s);
+    CHECK(is_written());
+    CHECK(node.queue_checks == 0);
+    node.guest_work = {};
+    node.run(16s);
+    node.guest_work = {1, 1};
+    CHECK_FALSE(is_written());
+    node.run(15s);
+    CHECK_FALSE(is_written());
 }
 
 TEST_CASE("storage probes: writes to one storage say nothing about another") {

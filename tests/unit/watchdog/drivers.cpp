@@ -26,6 +26,12 @@ TEST_CASE("watchdog drivers: a timeout counts twice unless the driver is known t
         check(driver, 17s, 161s);
 }
 
+TEST_CASE("watchdog drivers: a device is fed every second, and watchdog-mux less often") {
+    CHECK(feed_interval_of({.timeout = 11s}) == 1s);
+    CHECK(feed_interval_of({.timeout = 3s}) == 750ms);
+    CHECK(feed_interval_of({.kind = WatchdogKind::shared, .timeout = 10s}) == 2500ms);
+}
+
 TEST_CASE("watchdog drivers: IPMI is fit where its action stops the machine") {
     for (const char* action : {"reset", "power_cycle", "power_off"})
         CHECK(why_unfit("IPMI", 0, action).empty());

@@ -38,6 +38,7 @@ DesiredState duty_of(std::size_t vms) {
         vm.digest = 77;
         vm.to = std::string(address_bytes_max, '2');
         vm.ownership_index = 123;
+        vm.may_finish_backup = true;
         vm.drift = VmDrift::What::changing;
         if (i < all_disks_max / written_disks_max) vm.disks.resize(written_disks_max);
         duty.vms.push_back(vm);
@@ -97,6 +98,10 @@ TEST_CASE("what the guard tells inquestd is the same on both sides") {
     const Row rows[] = {
         {"nothing runs", presence_of(0, 0)},
         {"all that can be said", presence_of(guarded_vms_max, reported_failures_max)},
+        {"starts wait, and a backup runs",
+         GuardStatus{.services = {{.uuid = uuid(1), .awaits_start_turn = true},
+                                  {.uuid = uuid(2), .has_job = true}},
+                     .starts_at_once = 1}},
         {"it lacks a domain", DefinitionChunkRequest{uuid(3), 77, 32'768}},
         {"there is one",
          VmLookupResult{
@@ -185,6 +190,13 @@ TEST_CASE("whatever a hypervisor says, inquestd can read it") {
     const auto unfit = decode_guard_report(encode(GuardReport(many)));
     REQUIRE(unfit.has_value());
     CHECK(std::get<Preflight>(*unfit).faults.size() == reported_faults_max);
+}
+
+TEST_CASE("hung writes and the written storages reach inquestd") {
+    GuardStatus status = presence_of(1, 0);
+    status.disk_faults = {{uuid(0), DiskFault::State::hung, "/a", "writes hang", {"/a", "/b"}}};
+    status.written = {"/c"};
+    CHECK(decode_guard_report(encode(GuardReport(status))) == GuardReport(status));
 }
 
 TEST_CASE("the line reads the versions of 0.5 and its own, and no other") {

@@ -134,9 +134,12 @@ class VmLook {
         vm_.live = vm_.defined;
         vm_.fault = fault_of(known_.status);
         vm_.has_job = is_locked_by_task(guest_, sight_.file) && sight_.file.lock != "migrate";
+        if (vm_.has_job) vm_.restart_blocker = "it is locked (" + sight_.file.lock + ")";
+        const bool has_guest_ended =
+            known_.end == ListedVm::End::shut_down || vm_.fault != ListedVm::Fault::none;
         // A backup in stop mode waits for the very end of the QEMU that it has shut down.
-        vm_.is_kept_for_backup = known_.end == ListedVm::End::shut_down && vm_.has_job &&
-                                 sight_.file.lock == "backup" && !guest_.has(Flag::announced_stop);
+        vm_.is_kept_for_backup = has_guest_ended && vm_.has_job && sight_.file.lock == "backup" &&
+                                 !guest_.has(Flag::announced_stop);
         if (vm_.is_kept_for_backup) vm_.run_state = RunState::crashed;
         if (vm_.run_state == RunState::io_error) {
             vm_.storage = known_.errors.names;

@@ -13,6 +13,7 @@ std::string answers_to_keep(const Plan& plan) {
     for (const auto& [key, answer] : plan.messages) {
         if (!is_secret(key)) kept[key] = answer;
     }
+    if (plan.answers.contains("boot_grace")) kept["boot_grace"] = plan.answers.at("boot_grace");
     for (const PlannedNode& node : plan.nodes) {
         if (!node.bmc.empty()) kept["bmc.address." + node.name()] = node.bmc.at("bmc.address");
         if (node.bmc.contains("bmc.user")) kept["bmc.user"] = node.bmc.at("bmc.user");

@@ -165,10 +165,9 @@ class OptionList {
         if (std::ranges::any_of(plan_.nodes, [&](const PlannedNode& node) {
                 return will_have_power_device(plan_, node);
             }))
-            add_policy(
-                {"power_on", Topic::recovery, "power fenced hosts on",
-                 "A host that was fenced for silence is powered on again, once a day at most.",
-                 policy.power_on});
+            add_policy({"power_on", Topic::recovery, "power fenced hosts on",
+                        "A host that was fenced is powered on again, after one failure a day.",
+                        policy.power_on});
         if (plan_.state.founded() || uses(PathKind::l2))
             add_feature({"mend_bonds", Topic::recovery, "mend bonds",
                          "A bond changes to its spare leg if the active one drops frames. The "
@@ -206,7 +205,8 @@ class OptionList {
     void add_timing() {
         const ClusterState& state = plan_.state;
         if (state.founded() && !may_choose_lease(state)) return;
-        if (state.members.size() < 2 && state.timing != slow_timing && any_node(&Facts::is_virtual))
+        if (state.members.size() < 2 && !has_timing(state, slow_timing) &&
+            any_node(&Facts::is_virtual))
             add_setting({"timing", Topic::timing, "use slow timing for virtual nodes",
                          "Virtual machines pause more often than servers. Slow timing waits 30 s "
                          "instead of 10 s before it fences a silent node."});
@@ -232,7 +232,7 @@ class OptionList {
             return one.timeouts > 0 &&
                    (one.counts || (one.needs_trust && is_on_in(all, trust_key(one))));
         };
-        return plan_.state.timing != slow_timing && !is_on_in(all, "timing") &&
+        return !has_timing(plan_.state, slow_timing) && !is_on_in(all, "timing") &&
                std::ranges::all_of(plan_.nodes, gains, &PlannedNode::watchdog) &&
                std::ranges::all_of(plan_.nodes, &Facts::bears_short_lease, &PlannedNode::facts) &&
                has_independent_paths(wired_state(plan_));
@@ -274,10 +274,10 @@ bool watchdog_counts(const Plan& plan, const PlannedNode& node) {
 
 Timing timing_of(const Plan& plan) {
     Timing timing = plan.state.founded() ? plan.state.timing : Timing::founding();
-    if (is_on(plan, "timing")) timing = slow_timing;
-    if (is_on(plan, "short_lease")) timing = short_lease_timing;
+    if (is_on(plan, "timing")) timing = for_hosts_of(plan.state, slow_timing);
+    if (is_on(plan, "short_lease")) timing = for_hosts_of(plan.state, short_lease_timing);
     if (is_on(plan, "long_lease")) timing.lease = switch_reboot_lease;
-    return timing;
+    return with_boot_grace(timing, value_in(plan.answers, "boot_grace", ""));
 }
 
 bool awaits_other_runs(const Plan& plan) {

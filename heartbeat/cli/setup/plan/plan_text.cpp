@@ -200,7 +200,7 @@ Names arming_phrases(const Plan& plan) {
 Names timing_phrases(const Plan& plan) {
     const Timing timing = timing_of(plan);
     Names phrases{"fence after " + text(timing.condemn_after) + " of silence",
-                  "lease " + text(timing.lease)};
+                  "lease " + text(timing.lease), "wait " + text(timing.boot_grace) + " for a boot"};
     if (awaits_other_runs(plan) && plan.is_first_setup())
         phrases.emplace_back("the last node's plan may offer another lease");
     return phrases;

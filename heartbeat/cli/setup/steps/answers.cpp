@@ -59,6 +59,11 @@ bool is_panic_delay(Text text) {
     return delay && *delay <= panic_delay_max;
 }
 
+bool is_boot_time(Text text) {
+    const auto time = config::parse_duration(text);
+    return time && *time <= std::chrono::hours(1);
+}
+
 bool are_names(Text text) {
     const std::vector<std::string> names = items_of(text);
     return std::all_of(names.begin(), names.end(), a_name.fits);
@@ -130,6 +135,7 @@ constexpr Key keys[] = {
     {"migrate_over_rdma", yes_or_no},
     {"long_lease", yes_or_no},
     {"short_lease", yes_or_no},
+    {"boot_grace", {is_boot_time, "give a time such as 90s, up to 1h"}},
     {"power_on", yes_or_no},
     {"arm", yes_or_no},
     {"guard", any_text},

@@ -1,6 +1,7 @@
 #include "heartbeat/cli/setup/steps/lease_choice.hpp"
 
 #include "heartbeat/cli/setup/steps/path_proposals.hpp"
+#include "heartbeat/config/duration.hpp"
 #include "heartbeat/core/cluster/storage_cover.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/core/settings/digest.hpp"
@@ -94,6 +95,12 @@ LeaseChoice lease_for(const ClusterState& state, Duration usual) {
     return choice;
 }
 
+Timing with_boot_grace(Timing timing, const std::string& answer) {
+    if (const auto grace = config::parse_duration(answer)) timing.boot_grace = *grace;
+    timing.boot_grace = std::max(timing.boot_grace, timing.condemn_after);
+    return timing;
+}
+
 bool was_ever_armed(const ClusterState& state) {
     // In a ledger of an old release, only the opened watchdogs show an earlier arming.
     return state.armed == Armed::yes || state.armed_index != 0 ||
@@ -104,7 +111,7 @@ bool was_ever_armed(const ClusterState& state) {
 
 bool may_choose_lease(const ClusterState& state) {
     return !was_ever_armed(state) &&
-           (state.timing == Timing::founding() || state.timing == slow_timing);
+           (has_timing(state, Timing::founding()) || has_timing(state, slow_timing));
 }
 
 }  // namespace inquest::cli::setup

@@ -24,10 +24,22 @@ inline constexpr Timing short_lease_timing{
     .condemn_after = 10s, .lease = 10s, .restart_grace = 2s, .watchdog = 7s};
 
 inline constexpr const char* short_lease_terms =
-    "A lease of 10s instead of 30s, and a watchdog of 3 s instead of 4 s, make a failover by the "
-    "watchdog over 20 s faster. The price: guarded VMs lose their power if all paths, a majority "
+    "A lease of 10s instead of 30s, and a watchdog of 3 s instead of 11 s, make a failover by the "
+    "watchdog over 35 s faster. The price: guarded VMs lose their power if all paths, a majority "
     "of the nodes, or their node's inquestd are away for more than 8 s. And a host that stands "
     "still for more than 2 s may be reset.";
+
+/// A set of timings for hosts that boot as those of the cluster do: setup asks for that separately.
+inline Timing for_hosts_of(const ClusterState& state, Timing timing) {
+    timing.boot_grace = state.timing.boot_grace;
+    return timing;
+}
+inline bool has_timing(const ClusterState& state, const Timing& timing) {
+    return state.timing == for_hosts_of(state, timing);
+}
+
+/// Takes the answer `boot_grace`, if there is one.
+Timing with_boot_grace(Timing timing, const std::string& answer);
 
 /// False if its `reset_time` leaves the device too short a timeout, which node.toml rejects.
 bool bears_short_lease(const std::optional<config::WatchdogConfig>& watchdog);

@@ -146,6 +146,7 @@ wire::Exit take_steps(Session session) {
     set_up_bond_mending(session);
     set_short_lease(session);
     set_long_lease(session);
+    set_boot_grace(session);
     await_first_probes(session, former_fencing);
     set_up_recovery(session);
     if (!arm_cluster(session)) return wire::Exit::healthy;

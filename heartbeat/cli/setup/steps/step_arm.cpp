@@ -9,10 +9,10 @@
 #include "heartbeat/cli/setup/steps/fence_passwords.hpp"
 #include "heartbeat/cli/setup/steps/lease_choice.hpp"
 #include "heartbeat/cli/setup/steps/proxmox_hints.hpp"
-#include "heartbeat/cli/setup/steps/shared_advice.hpp"
 #include "heartbeat/cli/setup/steps/steps.hpp"
 #include "heartbeat/cli/text/forecast_text.hpp"
 #include "heartbeat/cli/text/health_text.hpp"
+#include "heartbeat/cli/text/member_checks.hpp"
 #include "heartbeat/core/cluster/token_rules.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
 #include "heartbeat/health/host/asking.hpp"
@@ -203,7 +203,8 @@ bool arm_cluster(const Session& session) {
     const bool is_whole = has_all_members(state);
     Gaps gaps = design_gaps(state, session);
     const bool will_arm = state.armed != Armed::yes && insists_on_arming(session);
-    const std::string timeout = gaps.empty() || will_arm ? session.command.life.timeout : "5s";
+    const bool may_complete = gaps.empty() && !has_dead_path(session.status());
+    const std::string timeout = may_complete || will_arm ? session.command.life.timeout : "5s";
     Gaps passing = is_whole ? await_answers(session, timeout) : Gaps();
     const Gaps passwords = missing_passwords(session);
     passing.insert(passing.begin(), passwords.begin(), passwords.end());
@@ -273,7 +274,6 @@ void conclude(const Session& session) {
     health::Survey survey = must(health::survey(session.command.run));
     while (!survey.list.findings.empty() && waiting.goes_on("the nodes to report"))
         survey = must(health::survey(session.command.run));
-    survey.list.advice = shared_advice(survey.list.advice);
     print(health_text(screen_here(), survey.list));
     Gaps gaps = design_gaps(session.state(), session);
     // The list has no item for a device before its first probe, or for a guard before the first VM.

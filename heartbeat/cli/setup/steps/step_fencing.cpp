@@ -6,6 +6,7 @@
 #include "heartbeat/cli/setup/steps/hardware.hpp"
 #include "heartbeat/cli/setup/steps/steps.hpp"
 #include "heartbeat/cli/setup/steps/stored_bmc.hpp"
+#include "heartbeat/config/ceph_device.hpp"
 #include "heartbeat/config/fence_objections.hpp"
 #include "heartbeat/core/cluster/fence_planning.hpp"
 #include "heartbeat/core/cluster/fence_rules.hpp"
@@ -318,14 +319,18 @@ void run_devices_here(const Session& session) {
     }
 }
 
-/// A witness without agents would otherwise count as a node from which fencing fails.
+/// A witness without an agent or its key would otherwise count as a node from which fencing fails.
 void excuse_witness(const Session& session) {
     const ClusterState state = session.state();
     for (FenceDevice device : state.devices) {
-        if (has_agent(device.agent) || !device.run_by.empty() || all_but_witnesses(state).empty())
+        const bool lacks_key =
+            device.agent == config::ceph_agent && !device.secrets.empty() &&
+            !std::filesystem::exists(session.command.etc / "fence" / device.secrets);
+        if ((has_agent(device.agent) && !lacks_key) || !device.run_by.empty() ||
+            all_but_witnesses(state).empty())
             continue;
-        tell("This witness has no " + device.agent + ", so the other nodes run " + device.name +
-             ".");
+        tell("This witness has no " + (lacks_key ? "key of Ceph" : device.agent) +
+             ", so the other nodes run " + device.name + ".");
         device.run_by = all_but_witnesses(state);
         session.change(FenceDeviceSet{device});
     }

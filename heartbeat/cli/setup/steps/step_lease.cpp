@@ -1,4 +1,5 @@
-// Sets a long lease for one switch, or a short one for several, and says what each costs.
+// Sets a long lease for one switch, or a short one for several, and says what each costs. Sets the
+// wait for a host that boots.
 #include "heartbeat/cli/setup/steps/lease_choice.hpp"
 #include "heartbeat/cli/setup/steps/steps.hpp"
 #include "heartbeat/core/settings/duration_text.hpp"
@@ -46,18 +47,25 @@ bool have_all_joined(const Session& session, const ClusterState& state) {
 
 }  // namespace
 
+void set_boot_grace(const Session& session) {
+    if (!session.has_answer("boot_grace")) return;
+    const Timing before = session.state().timing;
+    const Timing timing = with_boot_grace(before, session.written_answer("boot_grace"));
+    if (timing != before) session.change(TimingSet{timing});
+}
+
 void set_short_lease(const Session& session) {
     if (!session.says_yes("short_lease")) return;
     const ClusterState state = session.state();
-    if (state.timing == short_lease_timing || !have_all_joined(session, state)) return;
-    if (!may_choose_lease(state) || state.timing == slow_timing || !has_independent_paths(state) ||
-        !bears_short_lease(session.host().watchdog))
+    if (has_timing(state, short_lease_timing) || !have_all_joined(session, state)) return;
+    if (!may_choose_lease(state) || has_timing(state, slow_timing) ||
+        !has_independent_paths(state) || !bears_short_lease(session.host().watchdog))
         return tell("The lease stays " + text(state.timing.lease) +
                     ": `short_lease` applies only to a new cluster with the default timing and "
                     "reset_time, whose nodes are all on two independent switches.");
     heading("Lease");
     tell(short_lease_terms);
-    session.change(TimingSet{short_lease_timing});
+    session.change(TimingSet{for_hosts_of(state, short_lease_timing)});
 }
 
 void set_long_lease(const Session& session) {

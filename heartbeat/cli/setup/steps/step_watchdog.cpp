@@ -145,10 +145,10 @@ std::string without_watchdog(const Session& session) {
 
 void set_timing(const Session& session) {
     const ClusterState state = session.state();
-    const bool is_new =
-        state.members.size() == 1 && state.armed == Armed::no && state.timing == Timing::founding();
+    const bool is_new = state.members.size() == 1 && state.armed == Armed::no &&
+                        has_timing(state, Timing::founding());
     if (is_new && session.written_answer("timing") == "slow")
-        session.change(TimingSet{slow_timing});
+        session.change(TimingSet{with_boot_grace(for_hosts_of(state, slow_timing), "")});
 }
 
 void set_up_watchdog(const Session& session) {

@@ -112,6 +112,7 @@ std::string likely_address(const Keys& taken, const std::string& self, PathKind 
                            const std::string& name, Role role, const std::string& known);
 
 void set_short_lease(const Session& session);
+void set_boot_grace(const Session& session);
 void set_long_lease(const Session& session);
 
 /// Gives a cluster that an answer file has just founded the policy that `inquest init` would set.

@@ -10,6 +10,7 @@
 #include "heartbeat/cli/setup/plan/plan_text.hpp"
 #include "heartbeat/cli/setup/plan/token_choices.hpp"
 #include "heartbeat/cli/setup/steps/answers.hpp"
+#include "heartbeat/cli/setup/steps/lease_choice.hpp"
 
 #include <doctest/doctest.h>
 
@@ -150,9 +151,9 @@ std::int64_t outage(const Plan& plan, forecast::Fault fault) {
 TEST_CASE("the short lease is an offer, for independent switches and a board's watchdog") {
     Plan plan = planned({bare(1), bare(2), bare(3)});
     plan.choices["ceph"] = false;
-    for (PlannedNode& node : plan.nodes) node.watchdog = {"IPMI", true, false, 9, 2};
+    for (PlannedNode& node : plan.nodes) node.watchdog = {"IPMI", true, false, 23, 2};
     CHECK(has(plan_text(plan), "do not shorten the lease"));
-    CHECK(has(plan_text(plan), "power and BMC gone: 40 s"));
+    CHECK(has(plan_text(plan), "power and BMC gone: 54 s"));
     plan.choices["short_lease"] = true;
     CHECK(answers_of(plan, plan.nodes[0]).at("short_lease") == "yes");
     CHECK(has(plan_text(plan), "power and BMC gone: 18 s"));
@@ -288,6 +289,20 @@ TEST_CASE("plan: timing has its own line, and one path has a price") {
     CHECK_FALSE(has(plan_text(plan), "ONE path"));
     for (PlannedPath& path : plan.paths) path.is_used = path.name == "lan-a";
     CHECK(has(plan_text(plan), "if all lose it for 30s, all guarded VMs lose their power"));
+}
+
+TEST_CASE("plan: the hosts' time to boot reaches the nodes, and leaves the lease to be chosen") {
+    Plan plan = planned({bare(1), bare(2), bare(3)});
+    plan.answers["boot_grace"] = "3m";
+    CHECK(has(plan_text(plan), "wait 3m for a boot"));
+    CHECK(answers_of(plan, plan.nodes[0]).at("boot_grace") == "3m");
+    plan.answers["boot_grace"] = "1s";
+    CHECK(timing_of(plan).boot_grace == timing_of(plan).condemn_after);
+
+    ClusterState state;
+    state.timing = with_boot_grace(Timing::founding(), "3m");
+    CHECK(may_choose_lease(state));
+    CHECK(for_hosts_of(state, short_lease_timing).boot_grace == 3min);
 }
 
 TEST_CASE("plan: a path that only one node has counts as none") {

@@ -59,7 +59,7 @@ TEST_CASE("power-on: the host gets no VM until the order has succeeded") {
 }
 
 TEST_CASE("power-on: the reasons to stay off") {
-    CHECK(why_off(fenced(false)) == "Inquest has not found it on before it switched it off");
+    CHECK(why_off(fenced(false)) == "Inquest has not found it on");
     VmsTold cluster = fenced();
     CHECK(why_off(cluster).empty());
     AgreedMember& host = *cluster.told.state.member(id(3));
@@ -71,6 +71,64 @@ TEST_CASE("power-on: the reasons to stay off") {
     CHECK(why_off(cluster) == "it was powered on once within the last day");
     CHECK(cluster.tell(PowerOnSet{id(3), {.stage = Stage::ordered, .by = id(1)}, 2000}) !=
           "accepted");
+}
+
+TEST_CASE("power-on: a host that was fenced for its storage has the same limits") {
+    VmsTold cluster = fenced(false);
+    AgreedMember& host = *cluster.told.state.member(id(3));
+    host.condemnation->cause = Cause::lost_storage;
+    CHECK(why_off(cluster).empty());
+    host.powered_on_at = 500;
+    CHECK(why_off(cluster) == "it was powered on once within the last day");
+    cluster.told.state.level = 4;
+    CHECK(why_off(cluster) == "it was fenced for its storage");
+}
+
+TEST_CASE("power-on: no daily limit keeps a host off that was cut off while it booted") {
+    for (const bool was_found_on : {false, true}) {
+        VmsTold cluster = fenced(was_found_on);
+        AgreedMember& host = *cluster.told.state.member(id(3));
+        host.condemnation->attempt->tasks[0].why = found_on_remark;
+        host.failures = {500, 1000};
+        host.powered_on_at = 500;
+        CHECK(why_off(cluster).empty() != was_found_on);
+        cluster.told.state.level = 4;
+        CHECK_FALSE(why_off(cluster).empty());
+    }
+}
+
+TEST_CASE("power-on: an order that lands after the next boot has joined leaves no host off") {
+    for (const bool has_order_ended : {false, true}) {
+        VmsTold cluster = half_fenced();
+        const VoterSet testifiers = cluster.told.state.member(id(3))->condemnation->testifiers;
+        cluster.accept(IncarnationBegun{id(3), Incarnation(5), 50U});
+        const OrderEnded ended{id(3), cluster.told.state.index, std::chrono::minutes(5)};
+        if (has_order_ended) cluster.accept(ended);
+        cluster.told.accept(Condemned{.member = id(3),
+                                      .incarnation = Incarnation(5),
+                                      .silence = std::chrono::seconds(3),
+                                      .testifiers = testifiers,
+                                      .wall_seconds = 1100});
+        cluster.told.state.member(id(3))->failures = {500, 1000};
+        CHECK(why_off(cluster).empty() != has_order_ended);
+        CHECK((check_power_on(cluster.told.state, *cluster.told.state.member(id(3))) ==
+               EntryRefusal::none) == has_order_ended);
+    }
+}
+
+TEST_CASE("power-on: a person's order that lands late leaves the host off") {
+    VmsTold cluster = half_fenced();
+    AgreedMember& host = *cluster.told.state.member(id(3));
+    const VoterSet testifiers = host.condemnation->testifiers;
+    host.condemnation->requested_by = "alice";
+    host.failures.clear();
+    cluster.accept(IncarnationBegun{id(3), Incarnation(5), 50U});
+    cluster.told.accept(Condemned{.member = id(3),
+                                  .incarnation = Incarnation(5),
+                                  .silence = std::chrono::seconds(3),
+                                  .testifiers = testifiers,
+                                  .wall_seconds = 1100});
+    CHECK_FALSE(why_off(cluster).empty());
 }
 
 }  // namespace inquest::test::power_on_test

@@ -92,5 +92,33 @@ TEST_CASE("level 5 replaces the recovery defaults of 0.5, and keeps other values
                                                   .mend_bonds = true});
 }
 
+TEST_CASE("level 5 lengthens the default watchdog of 0.5, and keeps a chosen one") {
+    const auto watchdog_after = [](const Timing& timing) {
+        Told told = stored_with(plan({}));
+        told.accept(TimingSet{timing});
+        const bool is_announced = event_says(told, "watchdog = 23s");
+        told.accept(level_5);
+        CHECK(is_announced == (told.state.timing != timing));
+        return told.state.timing.watchdog;
+    };
+    CHECK(watchdog_after({.condemn_after = 10s}) == 23s);
+    CHECK(watchdog_after({.condemn_after = 10s, .lease = 4min}) == 23s);
+    CHECK(watchdog_after({.condemn_after = 10s, .watchdog = 15s}) == 15s);
+    CHECK(watchdog_after({.condemn_after = 10s, .lease = 12s}) == 10s);
+    CHECK(watchdog_after({.condemn_after = 4s}) == 10s);
+}
+
+TEST_CASE("level 5 lengthens only the storage_timeout that was the default of 0.5") {
+    const auto after_level_5 = [](int seconds) {
+        Told told = stored_with(plan({}));
+        told.accept(RecoveryPolicySet{{.storage_timeout = std::chrono::seconds(seconds)}});
+        CHECK(event_says(told, "storage_timeout = 60s") == (seconds == 20));
+        told.accept(level_5);
+        return told.state.recovery->storage_timeout / std::chrono::seconds(1);
+    };
+    CHECK(after_level_5(20) == 60);
+    CHECK(after_level_5(30) == 30);
+}
+
 }  // namespace
 }  // namespace inquest::test::stored_settings_test

@@ -130,10 +130,12 @@ TEST_SUITE("core.matrix") {
         CHECK(matrix.says(0, 2, Incarnation(2), Views::now + 1h) == Testimony::hears);
     }
 
-    TEST_CASE("who woke late is not silent about anybody, but may hear") {
+    TEST_CASE("a member that woke late testifies to all that its stall has not blinded") {
         Views views(3, 2);
-        views.says(2, 3, "ss").beat(2).stalled = true;
+        views.says(2, 3, "bb").beat(2).stalled = true;
         CHECK(views.matrix().says(1, 2, Incarnation(1), Views::now) == Testimony::none);
+        views.says(2, 3, "ss");
+        CHECK(views.matrix().says(1, 2, Incarnation(1), Views::now) == Testimony::silent);
         views.says(2, 3, "fs");
         CHECK(views.matrix().says(1, 2, Incarnation(1), Views::now) == Testimony::hears);
     }

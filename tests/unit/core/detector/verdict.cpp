@@ -124,8 +124,9 @@ TEST_SUITE("core.verdict") {
             {"the other cannot be reached", 3, "ss -", Verdict::suspect},
             {"blind is not testimony", 3, "ss bb", Verdict::suspect},
             {"nor is blindness here", 3, "bb ss", Verdict::suspect},
-            {"the other woke late", 3, "ss !ss", Verdict::suspect},
-            {"who woke late contradicts nobody", 3, "ff !ss", Verdict::alive},
+            {"the other woke late", 3, "ss !bb", Verdict::suspect},
+            {"the other woke late, and has long missed it", 3, "ss !ss", Verdict::lost},
+            {"who woke late contradicts nobody", 3, "ff !bb", Verdict::alive},
             {"who woke late, and hears it, does testify", 3, "ss !ff", Verdict::partitioned},
             {"blind here by its own stall, heard there", 3, "tt ff", Verdict::degraded},
             {"the other is only blind to it", 3, "ff uu", Verdict::alive},
@@ -185,7 +186,7 @@ TEST_SUITE("core.verdict") {
     }
 
     TEST_CASE("a finding names its witnesses and counts their votes") {
-        const PeerAssessment assessment = find(7, "ss ff ll bb !ss ss", known);
+        const PeerAssessment assessment = find(7, "ss ff ll bb !bb ss", known);
         CHECK(assessment.verdict == Verdict::partitioned);
         CHECK(assessment.not_hearing.size() == 2);
         CHECK(assessment.not_hearing[0] == 0);

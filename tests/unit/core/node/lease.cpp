@@ -132,8 +132,7 @@ TEST_SUITE("core: lease") {
 
     TEST_CASE("a grant among other voters counts if its sender and this node block both sets") {
         const auto counts = [](Holder holder, const VoterSet& named) {
-            for (int voter = 2; voter <= 5; ++voter)
-                holder.lease.granted(member(voter), named, {session, Sequence(39)});
+            holder.lease.granted(member(2), named, {session, Sequence(39)});
             return holder.remaining(40s) == 29s;
         };
         CHECK(counts(Holder(3), voters(4)));
@@ -146,6 +145,25 @@ TEST_SUITE("core: lease") {
         VoterSet others;
         for (const int voter : {2, 3, 4}) others.push_back(member(voter));
         CHECK_FALSE(counts(Holder(4), others));
+    }
+
+    TEST_CASE("a lease quorum of other voters counts if all its grants name those voters") {
+        Holder holder(4);
+        const auto grant = [&](int voter, int among, std::uint64_t second) {
+            holder.lease.granted(member(voter), voters(among), {session, Sequence(second)});
+        };
+        grant(2, 5, 39);
+        grant(3, 5, 38);
+        grant(3, 5, 39);
+        grant(6, 5, 39);
+        grant(4, 1, 39);
+        CHECK(holder.remaining(40s) == 0s);
+        grant(5, 5, 37);
+        CHECK(holder.remaining(40s) == 27s);
+        holder.lease.end();
+        holder.lease.sent(Sequence(61), reading(61s));
+        grant(5, 5, 61);
+        CHECK(holder.remaining(61s) == 0s);
     }
 
     TEST_CASE("without a ledger there is none") {

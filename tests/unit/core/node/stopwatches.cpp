@@ -142,6 +142,14 @@ TEST_SUITE("core: stopwatches") {
         }
     }
 
+    TEST_CASE("the next daemon continues it, also before it learns of the commit again") {
+        Stopwatches inherited(running().running());
+        inherited.update_from(told({known(Stage::appended)}));
+        inherited.read(reading(10s));
+        inherited.update_from(told({known(Stage::committed)}));
+        CHECK(inherited.elapsed(entry, reading(20s)) == 20s);
+    }
+
     TEST_CASE("a hold that comes and goes stops nothing") {
         Stopwatches stopwatches = running();
         for (const Stage stage : {Stage::held, Stage::committed, Stage::held, Stage::committed}) {

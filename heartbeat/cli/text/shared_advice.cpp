@@ -1,10 +1,10 @@
-#include "heartbeat/cli/setup/steps/shared_advice.hpp"
+#include "heartbeat/cli/text/shared_advice.hpp"
 
 #include "heartbeat/core/settings/text_format.hpp"
 
 #include <string>
 
-namespace inquest::cli::setup {
+namespace inquest::cli {
 namespace {
 
 /// Pre: the item has a node.
@@ -17,7 +17,8 @@ std::string advice_without_node(const api::Item& item) {
 
 bool repeats_advice(const api::Item& first, const api::Item& other) {
     return !first.node.empty() && !other.node.empty() && first.node != other.node &&
-           other.effects.empty() && advice_without_node(first) == advice_without_node(other);
+           other.effects.empty() && other.command == first.command &&
+           advice_without_node(first) == advice_without_node(other);
 }
 
 }  // namespace
@@ -37,4 +38,4 @@ std::vector<api::Item> shared_advice(std::vector<api::Item> advice) {
     return shared;
 }
 
-}  // namespace inquest::cli::setup
+}  // namespace inquest::cli

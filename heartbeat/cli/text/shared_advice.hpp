@@ -5,9 +5,9 @@
 
 #include <vector>
 
-namespace inquest::cli::setup {
+namespace inquest::cli {
 
 /// Of the items that differ only in their node, the first stays, and names the other nodes.
 std::vector<api::Item> shared_advice(std::vector<api::Item> advice);
 
-}  // namespace inquest::cli::setup
+}  // namespace inquest::cli
