@@ -27,7 +27,6 @@ full, on the release build; it repeats nothing of quick:
   package     the Debian packages: lintian, their contents, man pages and completion
   walls       module walls, purity of the core, clang-tidy
   sim         100 drawn worlds of a minute each (SIM_SEEDS=N for more), and the large ones
-  fuzz        each fuzz target: its corpus, then 3 seconds from a fixed seed
   nodes       a Debian machine with systemd and a guest is restarted and shut down; needs root
 deep, before a release, and again if `changed` names it:
   long-labs   slow labs whose subject a shorter test covers too; needs root
@@ -35,12 +34,14 @@ deep, before a release, and again if `changed` names it:
   rack        three tests on whole machines with real bonds, watchdogs and BMCs
   worlds      200 more drawn worlds, and the table of redundancy for four nodes
   sanitizers  unit tests and simulator under the address and undefined behaviour sanitizers
+  fuzz        each fuzz target: its corpus, then 3 seconds from a fixed seed
+  analyser    clang's static analyser
   mutants     seeded bugs in a copy of core and ledger: the tests must find every one
   model       the small models of leases and fencing; each rule dropped must give a counterexample
   alone       each C++ file compiles without its neighbours
 Only when named:
   netns       smoke, labs and long-labs, on the release build
-  tidy        lint, walls and alone
+  tidy        lint, walls, analyser and alone
   arm64       a witness from the arm64 package joins a lab, under emulation; needs root
   threads     labs of both back ends, with the daemons under the thread sanitizer; needs root
 
@@ -59,10 +60,10 @@ END
 # Each tier is a marker of pytest (tests/plugins/tiers.py).
 declare -A tiers_of=(
     [quick]="lint unit scenarios smoke"
-    [full]="labs compat dashboards package walls sim fuzz nodes"
-    [deep]="long-labs browser rack worlds sanitizers mutants model alone"
+    [full]="labs compat dashboards package walls sim nodes"
+    [deep]="long-labs browser rack worlds sanitizers fuzz analyser mutants model alone"
     [netns]="smoke labs long-labs"
-    [tidy]="lint walls alone"
+    [tidy]="lint walls analyser alone"
 )
 read -ra all_tiers <<<"${tiers_of[quick]} ${tiers_of[full]} ${tiers_of[deep]}"
 # These tiers run the programs of the release build.
@@ -84,7 +85,7 @@ sections_of() {
         dashboards) echo lab guests prometheus browser javascript cockpit ;;
         browser) echo browser javascript ;;
         package) echo package package-checks ;;
-        walls) echo tidy ;;
+        walls | analyser) echo tidy ;;
         rack) echo lab guests bmc rack ;;
         nodes) echo lab guests bmc rack nodes package ;;
         arm64) echo lab arm64 ;;

@@ -11,8 +11,8 @@ from check import Needs
 from tools import BUILD
 
 TIERS = (
-    "lint unit scenarios smoke labs compat dashboards package walls sim fuzz nodes "
-    "long-labs browser rack worlds sanitizers mutants model alone arm64"
+    "lint unit scenarios smoke labs compat dashboards package walls sim nodes "
+    "long-labs browser rack worlds sanitizers fuzz analyser mutants model alone arm64"
 ).split()
 LONG_LABS_LINES = Path(__file__).with_name("long_labs.txt").read_text().splitlines()
 LONG_LABS = frozenset(line.strip() for line in LONG_LABS_LINES if line.startswith(" "))

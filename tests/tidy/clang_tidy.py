@@ -14,6 +14,8 @@ from pathlib import Path
 from style import SOURCES, tree
 
 HERE = Path(__file__).resolve().parent
+#: Older versions also search the headers of the system, which takes most of their time.
+PROGRAM = "clang-tidy-22"
 CONFIG = HERE.parents[1] / ".clang-tidy"
 EXEMPT = frozenset((HERE / "clang_tidy_exempt.txt").read_text().splitlines())
 PASSED = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "inquest-tidy"
@@ -26,6 +28,8 @@ FLAGS = [
     "-std=c++20", "-I/usr/include/libnl3", "-DBOOST_ASIO_SEPARATE_COMPILATION",
     *(f'-D{name}="text"' for name in TEXTS),
 ]
+#: The checks of .clang-tidy by tier. The analyser takes twice as long as all the others.
+CHECKS = {"walls": "-clang-analyzer-*", "analyser": "-bugprone-*,-readability-*,-performance-*"}
 # The analyser follows each function through so many states at most: with its own limit the codecs
 # alone take it minutes.
 EXTRA = "-DNDEBUG -D_GLIBCXX_ASSERTIONS -Xclang -analyzer-config -Xclang max-nodes=20000".split()
@@ -70,18 +74,18 @@ def units(root: Path) -> list[Unit]:
     return [Unit(str(name), root, files) for name, files in groups.items()]
 
 
-def mark_of(unit: Unit) -> Path:
+def mark_of(unit: Unit, tier: str) -> Path:
     """A file that remembers a pass. Its name is a digest of all that the answer depends on, and
     not of where the tree lies, so that the clones of a machine share it."""
-    total = hashlib.sha256(subprocess.check_output(["clang-tidy", "--version"]))
-    total.update(repr(unit.judges()).encode())
+    total = hashlib.sha256(subprocess.check_output([PROGRAM, "--version"]))
+    total.update(repr((tier, unit.judges())).encode())
     for file in (CONFIG, Path(__file__), *unit.reads()):
         total.update(hashlib.sha256(file.read_bytes()).digest())
     PASSED.mkdir(parents=True, exist_ok=True)
     return PASSED / total.hexdigest()
 
 
-def findings(unit: Unit) -> str:
+def findings(unit: Unit, tier: str) -> str:
     """Empty if it passes."""
     judged = "|".join(map(re.escape, unit.judges()))
     with tempfile.TemporaryDirectory() as folder:
@@ -89,7 +93,7 @@ def findings(unit: Unit) -> str:
         source = Path(folder, "UnifiedSource.cpp")
         source.write_text("".join(f'#include "{file}"  // NOLINT\n' for file in unit.files))
         done = subprocess.run(
-            ["nice", "clang-tidy", "--quiet", f"--config-file={CONFIG}",
+            ["nice", PROGRAM, "--quiet", f"--config-file={CONFIG}", f"--checks={CHECKS[tier]}",
              f"--header-filter=/({judged})$", source, "--", *FLAGS, *EXTRA, f"-I{unit.root}"],
             capture_output=True, text=True,
         )

@@ -70,14 +70,16 @@ def test_release_build(name):
     succeeds("ctest", "--test-dir", BUILD, *options, "-R", f"^{name}$")
 
 
-@pytest.mark.walls
+@pytest.mark.parametrize("tier", [
+    pytest.param(tier, marks=getattr(pytest.mark, tier)) for tier in clang_tidy.CHECKS
+])
 @pytest.mark.parametrize("unit", clang_tidy.units(ROOT), ids=lambda unit: unit.name)
-def test_clang_tidy(unit, pytestconfig):
-    mark = clang_tidy.mark_of(unit)
+def test_clang_tidy(unit, tier, pytestconfig):
+    mark = clang_tidy.mark_of(unit, tier)
     if mark.exists() and not pytestconfig.getoption("fresh"):
         pytest.skip("unchanged since it passed on this machine: --fresh runs it again")
     mark.unlink(missing_ok=True)
-    if findings := clang_tidy.findings(unit):
+    if findings := clang_tidy.findings(unit, tier):
         pytest.fail(findings, pytrace=False)
     mark.touch()
 
@@ -94,8 +96,16 @@ def test_clang_tidy_sees_new_files_and_no_exempt_one(tmp_path):
     for name, text in planted.items():
         Path(tmp_path, name).parent.mkdir(parents=True, exist_ok=True)
         Path(tmp_path, name).write_text(text)
-    said = "".join(map(clang_tidy.findings, clang_tidy.units(tmp_path)))
+    said = "".join(clang_tidy.findings(unit, "walls") for unit in clang_tidy.units(tmp_path))
     assert set(re.findall(r"for function '(\w+)'", said)) == {"InSource", "InHeader", "InTest"}
+
+
+@pytest.mark.analyser
+def test_the_analyser_follows_a_null_pointer(tmp_path):
+    Path(tmp_path, "fence").mkdir()
+    Path(tmp_path, "fence/new.cpp").write_text("int read() { int* at = nullptr; return *at; }\n")
+    [unit] = clang_tidy.units(tmp_path)
+    assert "core.NullDereference" in clang_tidy.findings(unit, "analyser")
 
 
 @pytest.mark.alone
