@@ -64,6 +64,11 @@ std::vector<MemberId> running_members(const Replica& replica) {
     return {replica.reachability.running.begin(), replica.reachability.running.end()};
 }
 
+std::vector<MemberId> with_self(const Replica& replica, std::vector<MemberId> members) {
+    members.push_back(replica.self());
+    return members;
+}
+
 bool runs_guests(const ClusterState& state, MemberId member) {
     return std::ranges::any_of(state.vms.list, [&](const GuardedVm& vm) {
         return is_owned(state, vm) && vm.owner->member == member &&
@@ -209,6 +214,19 @@ std::size_t Departures::returning_votes(const Replica& replica, const placement:
     return static_cast<std::size_t>(std::ranges::count_if(replica.state.members, returns));
 }
 
+/// A voter that has fallen silent may have been reset, and be booting. True if the leases hang on
+/// this node until it is back.
+bool Departures::awaits_silent_voter(const Replica& replica, const Members& staying) const {
+    const auto may_boot = [&](MemberId member) {
+        const Duration silence = silence_of(replica, member);
+        return replica.state.member(member)->votes == Vote::yes && last_heard_.contains(member) &&
+               silence > Duration::zero() && silence < placement::boot_time_max;
+    };
+    return std::ranges::any_of(staying, may_boot) &&
+           worst_outlook(replica, with_self(replica, staying), {}) == QuorumOutlook::kept &&
+           worst_outlook(replica, staying, placement::boot_time_max) == QuorumOutlook::doubtful;
+}
+
 /// A reboot waits for the voters that would keep the leases or the ledger's majority, and for a
 /// host that could take its guests.
 bool Departures::postpones_reboot(const Replica& replica, const placement::Hosts& hosts,
@@ -218,6 +236,7 @@ bool Departures::postpones_reboot(const Replica& replica, const placement::Hosts
     if (says_of_shutdown(*host_of(hosts, replica.self()), placement::shutdown_is_hurried) ||
         std::ranges::none_of(state.members, has_guests))
         return false;
+    if (awaits_silent_voter(replica, staying)) return true;
     const std::size_t returning = returning_votes(replica, hosts, staying);
     const std::size_t then =
         most_votes(replica, staying, placement::restart_silence_max) + returning;
@@ -237,12 +256,9 @@ QuorumOutlook Departures::own_outlook(const Replica& replica, const placement::H
     if (is_rebooting(own) && postpones_reboot(replica, hosts, staying))
         return QuorumOutlook::doubtful;
     // A member without a vote matters only as a relay.
-    if (replica.state.member(own.member)->votes == Vote::no) {
-        Members with_self = staying;
-        with_self.push_back(own.member);
-        if (worst_outlook(replica, with_self, {}) != QuorumOutlook::kept)
-            return QuorumOutlook::kept;
-    }
+    if (replica.state.member(own.member)->votes == Vote::no &&
+        worst_outlook(replica, with_self(replica, staying), {}) != QuorumOutlook::kept)
+        return QuorumOutlook::kept;
     // A node in a minority cannot tell a dead voter from one that it is cut off from. It announces
     // no end, which would reach the others when they have recovered, and withdraws none.
     const bool doubts_all =

@@ -96,8 +96,11 @@ std::string shutdown_event_text(const ClusterState& state, const placement::Host
             "the reboot of {} would end the guests' leases; it waits for their storage, "
             "which may return with another node",
             name_of(state, host.member));
-    const auto other = std::ranges::find_if(
-        hosts, [&](const placement::Host& one) { return &one != &host && is_rebooting(one); });
+    const auto other = std::ranges::find_if(hosts, [&](const placement::Host& one) {
+        const bool may_boot = !one.is_leaving && one.age > placement::restart_silence_max &&
+                              one.age < placement::boot_time_max;
+        return &one != &host && (is_rebooting(one) || may_boot);
+    });
     if (says_of_shutdown(host, placement::shutdown_is_postponed) && host.is_heard())
         return other == hosts.end()
                    ? ""

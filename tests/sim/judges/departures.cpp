@@ -14,9 +14,6 @@ constexpr Duration fault_settles_in = 65s;
 /// The manual lets a reboot wait this long for another one.
 constexpr Duration reboot_awaited_for = 10min;
 
-/// The manual gives a silent voter 15 s.
-constexpr Duration silence_awaited_for = 14s;
-
 constexpr std::array orderly_verbs{
     Verb::start,         Verb::shutdown,   Verb::reboot,     Verb::proxmox,
     Verb::container,     Verb::recovery,   Verb::vm_guard,   Verb::vm_start,
@@ -44,7 +41,6 @@ void Departures::sampled(const World& world) {
     bool is_any_leaving = false;
     for (std::size_t host = 0; host < world.size(); ++host) {
         const Host& machine = world.host(host);
-        if (truth_.reaches_grantors(world, host)) reached_[host] = world.now();
         if (machine.shutdown() == Host::Shutdown::none) {
             if (machine.runs()) rebooting_.erase(host);
             continue;
@@ -76,12 +72,6 @@ bool Departures::stays(const World& world, std::size_t host) const {
     if (machine.shutdown() != Host::Shutdown::none) return false;
     if (truth_.has_quorum()) return truth_.is_in_quorum(host);
     return machine.is_member() && truth_.lease_lapsed(host) < world.now();
-}
-
-bool Departures::is_given_up(const World& world, std::size_t host) const {
-    const auto reached = reached_.find(host);
-    return !truth_.has_quorum() &&
-           (reached == reached_.end() || world.now() - reached->second >= silence_awaited_for);
 }
 
 bool Departures::is_expected_back(const World& world, std::size_t host, Duration within) const {
@@ -119,7 +109,7 @@ bool Departures::ends_leases(const World& world) const {
     }
     return std::ranges::any_of(voters, [&](std::size_t going) {
         const auto remains = [&](std::size_t other) {
-            if (stays(world, other) && !is_given_up(world, other)) return true;
+            if (stays(world, other)) return true;
             if (other == going || !is_expected_back(world, other, reboot_awaited_for * 9 / 10))
                 return false;
             const Host& machine = world.host(other);

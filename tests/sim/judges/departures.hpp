@@ -36,7 +36,6 @@ class Departures : public Watcher {
 
  private:
     bool stays(const World& world, std::size_t host) const;
-    bool is_given_up(const World& world, std::size_t host) const;
     bool is_expected_back(const World& world, std::size_t host, Duration within) const;
     bool ends_leases(const World& world) const;
     bool hangs_on_leaving_hosts(const World& world, const VmUuid& vm) const;
@@ -46,7 +45,6 @@ class Departures : public Watcher {
     const GuestHistory& guests_;
     std::map<std::size_t, Period> leaving_;
     std::set<std::size_t> rebooting_;  ///< from their reboot's first moment until they are back
-    std::map<std::size_t, Moment> reached_;  ///< when it last reached the grantors of its lease
     std::map<VmUuid, Period> doomed_;
     Moment calm_from_{};
 };
