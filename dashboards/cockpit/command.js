@@ -43,15 +43,3 @@ export const spawn_interactive = (words, user, columns) =>
         window: { rows: 50, cols: columns },
         environ: ['TERM=dumb', `SUDO_USER=${user}`],
     });
-
-/**
- * The command as one would type it; only for display.
- * @param {string[]} words
- */
-export function command_text(words) {
-    const names = words.slice(words.indexOf('--') + 1);
-    const needs_dashes = names.some((name) => name.startsWith('-'));
-    return ['inquest', ...words.filter((word) => needs_dashes || word !== '--')]
-        .map((word) => (/^[\w.=:/-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`))
-        .join(' ');
-}

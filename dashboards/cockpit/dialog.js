@@ -1,7 +1,8 @@
 // The dialog of an action: its options, then the command's output, its questions and its result.
 /** @import { Action, Failure } from './types.js' */
 import { by_id, element } from '../web/elements.js';
-import { command_text, failure_text, result_of, spawn_interactive } from './command.js';
+import { command_text } from '../web/phrases.js';
+import { failure_text, result_of, spawn_interactive } from './command.js';
 import { ask } from './form.js';
 
 // No table fits a narrow screen. There the command prints long lines, and the browser wraps them.

@@ -1,7 +1,7 @@
 // The parts of each path (bond, ports, cable, switch, the peers' cables) and which of them is at
 // fault. Pure. A node knows only its own bonds and ports; the matrix locates all other faults.
 import { hearing } from './hearing.js';
-import { listed } from './phrases.js';
+import { listed, plain } from './phrases.js';
 
 /**
  * @typedef {'yes' | 'partly' | 'no' | 'unknown' | 'off'} Health a word of marks.js
@@ -192,7 +192,7 @@ function notes_of(status, paths, warnings) {
         .map((peer) => peer.name);
     return [
         ...(missed.length > 0 ? [note('no', `No heartbeats from ${listed(missed)}`)] : []),
-        ...[...status.matrix.faults, ...new Set(legs)].map((text) => note('no', text)),
+        ...[...status.matrix.faults, ...new Set(legs)].map((text) => note('no', plain(text))),
         ...paths.flatMap(detour_notes).map((text) => note('partly', text)),
         ...warnings.map((one) => note('partly', `${one.what}; ${one.remedy}`)),
     ];

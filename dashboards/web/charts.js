@@ -1,7 +1,7 @@
 // The round-trip time and loss of each path over the last hour, as inquest-webd has recorded them.
-import { drawing, element } from './elements.js';
+import { drawing, element, say } from './elements.js';
 import { asked } from './news.js';
-import { length, rtt } from './phrases.js';
+import { length, percent, rtt } from './phrases.js';
 
 /**
  * @typedef {{age_ms: number, rtt_us: number | null, rtt_peer: string, loss: number | null,
@@ -10,15 +10,14 @@ import { length, rtt } from './phrases.js';
  * @typedef {{interval_ms: number, length_ms: number, paths: Series[]}} History
  * @typedef {{key: 'rtt_us' | 'loss', peer: 'rtt_peer' | 'loss_peer', title: string,
  *     scale_min: number, text: (value: number) => string}} Measure
+ * @typedef {{state: string, rtt_us: number | null, loss: number}} Peer
+ * @typedef {{paths: {name: string, peers: Peer[]}[]}} Paths
  */
 
 const refresh_ms = 10000;
 const width = 360;
 const height = 40;
 const quarter_hours = [1, 2, 3].map((i) => `M${(width * i) / 4} 0V${height}`).join('');
-
-/** @type {(share: number) => string} */
-const percent = (share) => `${Number((share * 100).toFixed(1))} %`;
 
 /**
  * `scale_min` keeps the noise of a healthy path from filling its chart.
@@ -67,8 +66,6 @@ function outages(history, samples) {
 function chart(history, { name, samples }, measure) {
     const peak = Math.max(0, ...samples.map((sample) => sample[measure.key] ?? 0));
     const worst = samples.find((sample) => sample[measure.key] === peak)?.[measure.peer];
-    const last = samples[samples.length - 1];
-    const current = last.age_ms < 3 * history.interval_ms ? last[measure.key] : null;
     const down = samples.filter((sample) => sample.down > 0).at(-1);
     const outage = down ? `last down ${length(down.age_ms)} ago` : 'no outage recorded';
     const top = Math.max(peak, measure.scale_min);
@@ -91,7 +88,7 @@ function chart(history, { name, samples }, measure) {
             'p',
             {},
             element('span', {}, peak > 0 && `peak ${measure.text(peak)} (${worst})`),
-            element('b', {}, current === null ? 'no data' : measure.text(current)),
+            element('b', {}),
         ),
     );
 }
@@ -116,15 +113,34 @@ function table(history, paths) {
 }
 
 /**
- * Keeps the section up to date. It is hidden while there is no history.
- * @type {(section: HTMLElement) => Promise<void>}
+ * The figure under each chart is live: the last sample may be older than a fault.
+ * @type {(section: HTMLElement, live: Paths | null) => void}
  */
-export async function follow_charts(section) {
-    setTimeout(() => follow_charts(section), refresh_ms);
+export function show_present(section, live) {
+    for (const { name, peers } of live?.paths ?? []) {
+        // A silent peer keeps its last round trip, and one that is off loses nothing.
+        const heard = peers.filter(({ state }) => state === 'fresh' || state === 'late');
+        const losing = peers.filter(({ loss }) => loss > 0);
+        for (const { key, title, text } of measures) {
+            const counted = key === 'loss' ? [...heard, ...losing] : heard;
+            const values = counted.flatMap((peer) => peer[key] ?? []);
+            const figure = section.querySelector(`[data-chart="${CSS.escape(name)} ${title}"] b`);
+            if (figure) say(figure, values.length > 0 ? text(Math.max(...values)) : 'no data');
+        }
+    }
+}
+
+/**
+ * Keeps the section up to date. It is hidden while there is no history.
+ * @type {(section: HTMLElement, live: () => Paths | null) => Promise<void>}
+ */
+export async function follow_charts(section, live) {
+    setTimeout(() => follow_charts(section, live), refresh_ms);
     /** @type {History | null} */
     const history = await asked('/api/path-history').catch(() => null);
     if (history === null) return; // the page's header reports a server that does not answer
     const paths = history.paths.filter((path) => path.samples.some((one) => one.peers > 0));
     section.hidden = paths.length === 0;
     section.querySelector('table')?.replaceChildren(...table(history, paths));
+    show_present(section, live());
 }

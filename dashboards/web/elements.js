@@ -34,14 +34,19 @@ const link = (target, text) =>
 /// A command whose answer is on the page becomes a link.
 function command(text) {
     if (text === 'inquest status --matrix') return link('tab network', 'the Network tab');
-    const [, , name] = text.match(/^inquest explain ('?)([^']+)\1$/) ?? [];
-    if (name) return link(`any ${name}`, `the evidence on ${name}`);
+    const [, quoted, bare] = text.match(/^inquest explain (?:-- )?(?:'([^']+)'|([^'\s]+))$/) ?? [];
+    const name = quoted ?? bare;
+    // `VM` is a placeholder, and `self` is meant for a terminal of some other node.
+    if (name && !['VM', 'self'].includes(name))
+        return link(`any ${name}`, `the evidence on ${name}`);
     return element('code', { class: destructive.test(text) && 'destructive' }, text);
 }
 
-/// What stands between backquotes is for a terminal.
+/// What stands between backquotes is for a terminal. A quoted name in it may have backquotes too.
+const in_backquotes = /(?<!\w)`((?:[^`'\\]|\\.|'[^']*')*)`/;
+
 export const prose = (text) =>
-    text.split('`').map((part, i) => (i % 2 === 1 ? command(part) : part));
+    text.split(in_backquotes).map((part, i) => (i % 2 === 1 ? command(part) : part));
 
 export function drawing(tag, attributes, ...children) {
     return fill(document.createElementNS(svg_space, tag), attributes, children);

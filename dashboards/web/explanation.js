@@ -1,9 +1,9 @@
 // The panel that opens beside the page: why a node or VM is judged as it is, as the daemon's own
 // tree; or both directions between two nodes, path by path.
-import { element, prose } from './elements.js';
+import { element, prose, rebuild } from './elements.js';
 import { hearing } from './hearing.js';
 import { mark } from './marks.js';
-import { clock, length, rtt, sentence } from './phrases.js';
+import { clock, command_text, length, percent, rtt, sentence } from './phrases.js';
 import { asked } from './news.js';
 import { whole_explanation } from './told.js';
 
@@ -121,17 +121,41 @@ function pair_table(status, paths, one, other) {
                     has_numbers
                         ? [
                               element('td', {}, rtt(number?.rtt_us)),
-                              element(
-                                  'td',
-                                  {},
-                                  number ? `${((number.loss ?? 0) * 100).toFixed(1)} %` : '–',
-                              ),
+                              element('td', {}, number ? percent(number.loss ?? 0) : '–'),
                           ]
                         : null,
                 );
             }),
         ),
     );
+}
+
+async function evidence(name) {
+    try {
+        const told = whole_explanation(await asked(`/api/explain/${encodeURIComponent(name)}`));
+        const seen = told.observer ? `As ${told.observer} sees it` : 'As seen';
+        return [
+            tree(told),
+            element(
+                'p',
+                { class: 'rule' },
+                `${seen} at ${clock(Date.now())}. In a terminal: `,
+                element('code', {}, command_text(['explain', '--', name])),
+            ),
+        ];
+    } catch (error) {
+        const what = error.what ?? 'The node that serves this page did not answer';
+        return [
+            element(
+                'p',
+                { class: 'claim' },
+                mark('unknown'),
+                element('span', {}, prose(sentence(what))),
+            ),
+            error.why ? element('p', {}, prose(sentence(error.why))) : null,
+            error.remedy ? element('p', {}, prose(sentence(error.remedy))) : null,
+        ];
+    }
 }
 
 export class Panel {
@@ -151,56 +175,45 @@ export class Panel {
         this.body.replaceChildren(...[content].flat(Infinity).filter(Boolean));
     }
 
-    open(title, content) {
+    open(title, content, update) {
         this.title.textContent = title;
+        this.update = update;
         this.fill(content);
         if (!this.dialog.open) this.dialog.showModal();
         this.dialog.scrollTop = 0;
         this.closer.focus();
     }
 
-    async explain(kind, name) {
-        this.selected = `${kind} ${name}`;
-        this.open(
-            `${kind === 'vm' ? 'VM' : 'Node'} ${name}`,
-            element('p', { class: 'why' }, 'Loading the evidence.'),
-        );
-        let content;
-        try {
-            const told = whole_explanation(await asked(`/api/explain/${encodeURIComponent(name)}`));
-            content = [
-                tree(told),
-                element(
-                    'p',
-                    { class: 'rule' },
-                    `${told.observer ? `As ${told.observer} sees it` : 'As seen'} at ${clock(Date.now())}. `,
-                    'In a terminal: ',
-                    element('code', {}, `inquest explain ${name}`),
-                ),
-            ];
-        } catch (error) {
-            content = [
-                element(
-                    'p',
-                    { class: 'claim' },
-                    mark('unknown'),
-                    element('span', {}, prose(sentence(error.what ?? 'inquestd does not answer'))),
-                ),
-                error.why ? element('p', {}, prose(sentence(error.why))) : null,
-                error.remedy ? element('p', {}, prose(sentence(error.remedy))) : null,
-            ];
-        }
-        if (this.selected === `${kind} ${name}`) this.fill(content);
+    /// `facts` are those of the selected node or VM. Its evidence is fetched whenever they change.
+    follow(latest) {
+        if (this.dialog.open) this.update(latest);
     }
 
-    pair(status, paths, listener, speaker) {
+    explain(kind, name) {
+        this.selected = `${kind} ${name}`;
+        let [fetched_for, is_fetching] = [null, false];
+        const update = async ({ facts }) => {
+            const print = JSON.stringify(facts);
+            if (is_fetching || print === fetched_for) return;
+            [fetched_for, is_fetching] = [print, true];
+            const content = await evidence(name);
+            is_fetching = false;
+            if (this.update === update) this.fill(content);
+        };
+        const loading = element('p', { class: 'why' }, 'Loading the evidence.');
+        this.open(`${kind === 'vm' ? 'VM' : 'Node'} ${name}`, loading, update);
+    }
+
+    pair(listener, speaker) {
         this.selected = '';
         const links = [listener, speaker].map((name) =>
             element('button', { class: 'ask', 'data-open': `node ${name}` }, `Explain ${name}`),
         );
-        this.open(`${listener} and ${speaker}`, [
-            element('div', { class: 'wide' }, pair_table(status, paths, listener, speaker)),
-            element('p', { class: 'asks' }, links),
-        ]);
+        const place = element('div', { class: 'wide', tabindex: 0 });
+        const content = [place, element('p', { class: 'asks' }, links)];
+        this.open(`${listener} and ${speaker}`, content, ({ status, paths }) => {
+            const table = pair_table(status, paths, listener, speaker);
+            rebuild(place, table.textContent, () => table);
+        });
     }
 }

@@ -3,7 +3,7 @@ import { attribute, element, keep, rebuild } from './elements.js';
 import { tone_of } from './marks.js';
 import { length, plural } from './phrases.js';
 
-const lease_codes = /^(no-lease|no-quorum|node-condemned|node-removed)$/;
+const lease_codes = /^(no-lease|node-condemned|node-removed)$/;
 const dog_codes = /^watchdog-(not-fed|not-open|no-holder)$/;
 
 /// The list of findings decides the colour of a fact. It begins with its worst item.

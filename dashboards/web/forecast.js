@@ -118,15 +118,18 @@ function helps(one, nodes) {
  */
 export function show_forecast(section, { forecast, advice }) {
     const best = advice.slice(0, advice_max);
-    const up = forecast.filter((node) => !node.down);
-    const which = up.length < forecast.length ? 'another' : 'a';
+    // The failure of an empty node in maintenance costs no time.
+    const up = forecast.filter(({ down, faults }) => !down && faults[0]?.seconds !== 0);
+    const which = forecast.some((node) => node.down) ? 'another' : 'a';
     rebuild(section, [forecast, best], () => [
         element(
             'div',
             { class: 'card' },
-            table(`If ${which} node fails, its VMs start elsewhere after`, titles, up) ||
+            table(`If ${which} node fails, its VMs begin to boot elsewhere after`, titles, up) ||
                 'This node has no forecast.',
-            table('If a node lives, and its VMs serve nobody', service_titles, up),
+            table('If a disk, an uplink or a guest fails on a running node', service_titles, up),
+            up.length > 0 &&
+                element('p', { class: 'key' }, "The guest's own boot comes on top."),
         ),
         best.length > 0 &&
             element(

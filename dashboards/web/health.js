@@ -3,7 +3,7 @@
 import { attribute, by_id, element, keep, prose, rebuild, say } from './elements.js';
 import { failover_of, failover_parts, forget_failovers } from './failover.js';
 import { mark, tone_of } from './marks.js';
-import { capital, length, moment, plural, sentence } from './phrases.js';
+import { capital, length, moment, plain, plural, sentence } from './phrases.js';
 import { vm_summary } from './vms.js';
 
 /**
@@ -27,7 +27,8 @@ export const item_name = ({ code, subject }) => (subject ? `${code} ${subject}` 
 /** @param {List | null} list */
 export function headline(list) {
     if (!list) return 'Health is not known';
-    if (list.state === 'ok') return 'Healthy';
+    const starting = list.advice.filter(({ code }) => code === 'vm-starting').length;
+    if (list.state === 'ok') return starting ? `Starting ${plural(starting, 'VM')}` : 'Healthy';
     const state = list.state === 'critical' ? 'Critical' : 'Warning';
     return `${state}: ${plural(list.findings.length, 'problem')}`;
 }
@@ -55,6 +56,16 @@ function effects_text({ effects, impact, vms }) {
 function standing({ severity, since, mute }, now) {
     const age = `${severity} for ${length(Math.floor((now - Date.parse(since)) / 1000) * 1000)}`;
     return mute ? `muted by ${mute.person}, ends ${moment(mute.until, now)}; ${age}` : age;
+}
+
+/**
+ * A cause that only repeats words of the title and the remedy is left out.
+ * @param {Item} item
+ */
+function has_new_cause({ what, cause, remedy }) {
+    const words = (/** @type {string} */ text) => text.match(/[^\s(),;:.]+/g) ?? [];
+    const said = new Set(words(`${what} ${remedy}`));
+    return [...words(cause)].some((word) => !said.has(word));
 }
 
 const make_row = () =>
@@ -93,10 +104,8 @@ function show_item(row, item, now, view) {
     const failover = view && failover_of(item, view);
     rebuild(steps, failover, () => failover && failover_parts(failover));
     rebuild(impact, item.impact, () => prose(item.impact));
-    const reason =
-        item.cause &&
-        !item.what.includes(item.cause) &&
-        `${failover && item.code !== 'node-lost' ? 'Fencing' : 'Cause'}: ${sentence(item.cause)}`;
+    const label = failover && item.code !== 'node-lost' ? 'Fencing' : 'Cause';
+    const reason = has_new_cause(item) ? `${label}: ${sentence(plain(item.cause))}` : '';
     rebuild(cause, reason, () => prose(reason));
     rebuild(remedy, item.remedy, () => prose(item.remedy));
 }

@@ -13,7 +13,7 @@ const fence_words = {
     unknown: 'fence devices not checked yet',
     unplanned: 'no fence device',
     unfenceable: 'cannot be fenced',
-    'later-level': 'can be fenced, but not by its first level',
+    'later-level': 'its first fencing level fails',
 };
 
 /** What the list says of a node's fencing goes before the last probe. */
@@ -45,7 +45,22 @@ function fencing_of({ status, items }, node) {
         own.some((one) => one.code === code),
     );
     const state = status.fenceable.find((one) => one.node === node.name)?.state ?? 'unknown';
-    return found?.[1] ?? fence_words[state] ?? state;
+    const checked = state === 'ready' ? last_check(status.fence, node.name) : '';
+    return found?.[1] ?? (fence_words[state] ?? state) + checked;
+}
+
+/**
+ * Of the device whose newest answer is the oldest. In minutes, so that the tile rarely changes.
+ * @type {(probes: {node: string, device: string, ready: ?boolean, age_ms: number}[],
+ *     name: string) => string}
+ */
+function last_check(probes, name) {
+    const good = probes.filter((one) => one.node === name && one.ready);
+    const ages = good.map(({ device }) =>
+        Math.min(...good.filter((one) => one.device === device).map((one) => one.age_ms)),
+    );
+    if (ages.length === 0) return '';
+    return `, as checked within ${Math.floor(Math.max(...ages) / 60000) + 1}\u00a0min`;
 }
 
 /**
@@ -67,10 +82,11 @@ export const node_facts = (view) =>
     all_members(view).map((node) => {
         const { name } = node;
         const state = state_of(view, node);
-        // The list begins with its worst item.
-        const item = view.items.find(
-            (one) => one.node === name && one.severity !== 'advice' && !one.mute,
-        );
+        // The list begins with its worst item. A missing node may be an effect of a lost quorum.
+        const item = view.items
+            .filter((one) => !one.mute)
+            .flatMap((one) => (is_heard(node) ? one : [one, ...one.effects]))
+            .find((one) => one.node === name && one.severity !== 'advice');
         const role = view.status.coordinator === name ? 'coordinator' : '';
         return {
             name,

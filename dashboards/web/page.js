@@ -1,6 +1,6 @@
 // Puts the page together: news comes in, and each part of the page shows what concerns it.
 import { cabling } from './cabling.js';
-import { follow_charts } from './charts.js';
+import { follow_charts, show_present } from './charts.js';
 import { show_diagram } from './diagram.js';
 import { by_id, say } from './elements.js';
 import { Panel } from './explanation.js';
@@ -25,7 +25,7 @@ const list_expires_ms = 12000;
 const known = { status: null, paths: null, vms: null, health: null, health_at: 0, ahead_ms: 0 };
 const panel = new Panel(by_id('panel'));
 const matrix = new Matrix(by_id('matrix'), by_id('legend'), (listener, speaker) => {
-    panel.pair(known.status, known.paths, listener, speaker);
+    panel.pair(listener, speaker);
     show_first_screen();
 });
 
@@ -62,10 +62,11 @@ function show_first_screen() {
     show_health(list, view);
     show_silence();
     document.title = `${headline(list)} – ${known.status?.cluster ?? 'Inquest'}`;
+    const facts = view && show_selection(by_id('selection'), view);
+    panel.follow({ ...known, facts });
     if (!view) return;
     show_facts(by_id('facts'), view, week.incidents);
     show_tiles(view);
-    show_selection(by_id('selection'), view);
     for (const observer of observers) observer(view);
 }
 
@@ -89,6 +90,7 @@ function show_status() {
     say(by_id('version'), `Inquest ${status.version}`);
     const longest = Math.max(...status.matrix.members.map((name) => name.length));
     by_id('network').style.setProperty('--longest', longest);
+    by_id('cut-off').hidden = status.quorate;
     matrix.show(status);
     show_forecast(by_id('outlook'), whole_guests(known.vms, status));
 }
@@ -96,12 +98,14 @@ function show_status() {
 function show_cabling() {
     by_id('cabling').hidden = false;
     show_diagram(by_id('diagram'), by_id('link-faults'), cabling(known.status, known.paths));
+    show_present(by_id('charts'), known.paths);
 }
 
 function show_past() {
     const { events } = week;
     const incidents = week.incidents ?? [];
-    by_id('no-incident').hidden = week.incidents?.length !== 0;
+    by_id('no-incident').hidden = incidents.length > 0;
+    say(by_id('no-incident'), week.incidents ? 'None.' : 'Not known yet.');
     show_latest(by_id('latest'), incidents, now());
     show_strip(by_id('strip'), incidents, now());
     show_incidents(by_id('incidents'), incidents, events, now());
@@ -162,12 +166,16 @@ function take(kind, told) {
 }
 
 if (by_id('themes')) offer_themes(by_id('themes'));
-follow_charts(by_id('charts'));
+follow_charts(by_id('charts'), () => known.paths);
 const week = new History(show_past);
 const news = new News(take);
 setInterval(show_first_screen, 1000);
 offer_tabs(by_id('tabs'));
 document.addEventListener('click', follow_link);
+document.querySelector('.skip')?.addEventListener('click', (event) => {
+    event.preventDefault(); // the address keeps naming the tab
+    by_id('nodes').focus();
+});
 narrow.addEventListener('change', show_first_screen);
 by_id('vm-filter').addEventListener('input', show_first_screen);
 by_id('rest').addEventListener('click', ({ target }) => {

@@ -14,6 +14,11 @@ const other_lines_max = 12;
 /// Paths change before the verdict that begins an incident, and after the one that ends it.
 const margin = 3000;
 
+/// An incident that cost a VM its service is an outage, whatever the verdicts on the nodes were.
+const mark_word = ({ worst, downtime }) => (downtime.length > 0 ? 'down' : worst);
+
+const weight = (incident) => ['good', 'warn', 'faint', 'bad'].indexOf(tone_of(mark_word(incident)));
+
 const percent = (share) => `${(share * 100).toFixed(3)}%`;
 
 function place(node, from, to) {
@@ -45,13 +50,20 @@ function scale(begin, share) {
     ];
 }
 
+/// The fault of a switch is on no node.
+const lanes_of = ({ nodes }) => (nodes.length > 0 ? nodes : ['all']);
+
 function lanes(incidents, share, end) {
-    const names = [...new Set(incidents.flatMap((one) => one.nodes))].sort((a, b) =>
+    const names = [...new Set(incidents.flatMap(lanes_of))].sort((a, b) =>
         a.localeCompare(b, 'en', { numeric: true }),
     );
     const spell = (one) =>
         place(
-            element('span', { class: `spell tone-${tone_of(one.worst)}` }, mark(one.worst)),
+            element(
+                'span',
+                { class: `spell tone-${tone_of(mark_word(one))}` },
+                mark(mark_word(one)),
+            ),
             share(Date.parse(one.begin)),
             share(one.end ? Date.parse(one.end) : end),
         );
@@ -63,9 +75,12 @@ function lanes(incidents, share, end) {
             element('span', { class: 'lane-line' }, spells),
         );
     if (names.length === 0) return lane('all', []);
+    const worst_last = incidents.toSorted((one, other) => weight(one) - weight(other));
     return names
         .slice(0, lanes_max)
-        .map((name) => lane(name, incidents.filter((one) => one.nodes.includes(name)).map(spell)));
+        .map((name) =>
+            lane(name, worst_last.filter((one) => lanes_of(one).includes(name)).map(spell)),
+        );
 }
 
 /// The strip only repeats what the list of incidents says in words.
@@ -103,13 +118,14 @@ function belongs(incident, event) {
 }
 
 function told_story(events) {
-    if (events.length === 0)
-        return element('p', { class: 'why' }, prose('Its events: `inquest events`'));
+    const none = 'The page has no events of that time. See `inquest events` on each node.';
+    if (events.length === 0) return element('p', { class: 'why' }, prose(none));
     const lines = story(events);
     const earlier = lines.length - story_lines_max;
     return element(
         'ol',
         { class: 'story' },
+        element('li', { class: 'more why' }, 'What this node saw itself:'),
         earlier > 0
             ? element(
                   'li',
@@ -122,7 +138,7 @@ function told_story(events) {
 }
 
 /// A headline has many clauses. It begins with the VMs' downtime, if any, and the worst fault.
-const gist = ({ headline, downtime }) => headline.split('; ', downtime?.length ? 2 : 1).join('; ');
+const gist = ({ headline, downtime }) => headline.split('; ', downtime.length ? 2 : 1).join('; ');
 
 /// One line on the newest incident of the last day. While that lasts, the list tells of it.
 export function show_latest(link, [newest], now) {
@@ -150,7 +166,7 @@ export function show_incidents(list, incidents, events, now) {
                 element(
                     'summary',
                     { 'data-key': one.id },
-                    mark(one.worst),
+                    mark(mark_word(one)),
                     element('b', {}, gist(one)),
                     element('span', { class: 'when' }, when),
                 ),

@@ -30,6 +30,8 @@ export function rtt(us) {
     return us < 1000 ? `${us} µs` : `${(us / 1000).toFixed(us < 10000 ? 1 : 0)} ms`;
 }
 
+export const percent = (share) => `${Number((share * 100).toFixed(1))} %`;
+
 const two = (number) => String(number).padStart(2, '0');
 
 /// "03:12:07" by the clock of whoever looks.
@@ -61,6 +63,36 @@ export const vm_label = (vm) =>
     vm.guest_name && vm.guest_name !== vm.name ? `${vm.name} (${vm.guest_name})` : vm.name;
 
 export const gibibytes = (mib) => Number((mib / 1024).toFixed(mib < 10240 ? 1 : 0));
+
+/**
+ * The command as one would type it into a shell. `--` stays only where a name needs it.
+ * @param {string[]} words
+ */
+export function command_text(words) {
+    const names = words.slice(words.indexOf('--') + 1);
+    const needs_dashes = names.some((name) => name.startsWith('-'));
+    return ['inquest', ...words.filter((word) => needs_dashes || word !== '--')]
+        .map((word) => (/^[\w.=:/-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`))
+        .join(' ');
+}
+
+/// The daemon's log has the protocol's terms, and keeps them for years.
+const plain_words = [
+    [/, (epoch|incarnation) \d+/, ''],
+    [/ began incarnation \d+/, ' has reported a new boot'],
+    [/its incarnation \d+ is/, 'it is'],
+    [
+        / resets itself within (\S+) of its last lease/,
+        ' has registered its watchdog, which needs up to $1 for a reset',
+    ],
+    [
+        /\bcut ((?:\S+->\S+ )+)/g,
+        (_, pairs) => `no heartbeats ${pairs.replace(/(\S+)->/g, 'from $1 to ')}`,
+    ],
+];
+
+export const plain = (text) =>
+    plain_words.reduce((result, [term, words]) => result.replace(term, words), text);
 
 const collator = new Intl.Collator('en', { numeric: true });
 export const by_name = (one, other) => collator.compare(one.name, other.name);

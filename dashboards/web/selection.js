@@ -3,11 +3,12 @@
 /** @import { View, Vm } from './types.js' */
 import { element, prose, rebuild } from './elements.js';
 import { node_facts } from './nodes.js';
-import { gibibytes } from './phrases.js';
+import { clock, gibibytes } from './phrases.js';
 import { tally } from './vms.js';
 
 /** @param {number | null | undefined} mib */
-const size = (mib) => typeof mib === 'number' && `${gibibytes(mib)} GiB`;
+const size = (mib) =>
+    typeof mib === 'number' && (mib < 1024 ? `${mib} MiB` : `${gibibytes(mib)} GiB`);
 
 /** @param {Vm} vm */
 const of_vm = (vm) => ({
@@ -30,15 +31,22 @@ const of_node = (node) => ({
     Fencing: node.fencing,
 });
 
-/** @type {(list: HTMLElement, view: View) => void} */
+/**
+ * Returns the facts that it shows.
+ * @type {(list: HTMLElement, view: View) => unknown}
+ */
 export function show_selection(list, view) {
     const vm = view.vms.find(({ name }) => view.selected === `vm ${name}`);
     const node = node_facts(view).find(({ name }) => view.selected === `node ${name}`);
-    const facts = Object.entries((vm && of_vm(vm)) ?? (node && of_node(node)) ?? {});
+    const facts = Object.entries({
+        'Out of date': view.is_silent && `no news since ${clock(view.status.time)}`,
+        ...((vm && of_vm(vm)) ?? (node && of_node(node))),
+    });
     rebuild(list, facts, () =>
         facts.map(
             ([name, value]) =>
                 value && [element('dt', {}, name), element('dd', {}, prose(`${value}`))],
         ),
     );
+    return facts;
 }

@@ -2,6 +2,8 @@
 
 const reopen_after_ms = 10000;
 const retry_ms = 2000;
+// inquest-webd waits 5 s for an inquestd that hangs, and a request may wait behind another.
+const timeout_ms = 12000;
 
 /**
  * Follows the live stream, and reopens it when it ends or stays silent.
@@ -35,7 +37,10 @@ export function subscribe(receive) {
  * @type {(address: string) => Promise<any>}
  */
 export async function get(address) {
-    const reply = await fetch(address, { cache: 'no-store' });
+    const reply = await fetch(address, {
+        cache: 'no-store',
+        signal: AbortSignal.timeout(timeout_ms),
+    });
     // The log-in to Proxmox VE has ended. The server then has a page that says what to do.
     if (reply.status === 401 || (reply.status === 403 && address === '/api/health'))
         location.reload();

@@ -1,6 +1,6 @@
 // Events as sentences. What changes within a moment is told together: of a switch that fails, a
 // person wants one line, not one for each pair and path.
-import { listed } from './phrases.js';
+import { listed, plain } from './phrases.js';
 
 const together_ms = 2500;
 
@@ -12,7 +12,14 @@ const of_path = {
     frozen: (e) => `The RDMA counter of ${e.peers} has stopped on ${e.paths}`,
 };
 
-const has_booted = (e) => e.event === 'member' && e.reason.startsWith('new incarnation');
+/// `from` and `to` of such an event are "boot.run" of the peer's daemon.
+const is_new_run = (e) => e.event === 'member' && /^\d+\.\d+$/.test(e.to);
+
+function new_run({ observer, peers, from, to }) {
+    if (from === 'never-heard') return `${observer} hears ${peers}`;
+    const is_same_boot = parseInt(from) === parseInt(to);
+    return is_same_boot ? `inquestd on ${peers} has restarted` : `${peers} has booted`;
+}
 
 const of_kind = {
     path: (e) => of_path[e.to]?.(e),
@@ -20,9 +27,7 @@ const of_kind = {
         e.to === 'left' ? `${e.peers} left` : `${e.peers} ${e.is_one ? 'is' : 'are'} ${e.to}`,
     stall: (e) => `${e.observer} woke late`,
     member: (e) =>
-        has_booted(e)
-            ? `${e.peers} has booted`
-            : `${e.peers}: ${e.from ? `${e.from} → ` : ''}${e.to}`,
+        is_new_run(e) ? new_run(e) : `${e.peers}: ${e.from ? `${e.from} → ` : ''}${e.to}`,
     'would-have-failed-over': (e) => `An armed cluster would have condemned ${e.peers} now`,
     'calls-for-condemnation': (e) => `${e.observer} calls for the condemnation of ${e.peers}`,
     coordinator: (e) => (e.to && e.to !== 'none' ? `${e.to} is the coordinator` : 'No coordinator'),
@@ -135,9 +140,9 @@ export function story(events) {
         const text = of_kind[item.event]?.(told) || `${item.event}: ${told.peers} ${item.to}`;
         return {
             at: item.at,
-            text: text.replace(/, epoch \d+/, ''),
+            text: plain(text),
             word: words_for_marks[item.event]?.(item) ?? 'note',
-            reason: text === item.reason || has_booted(item) ? '' : item.reason,
+            reason: text === item.reason || is_new_run(item) ? '' : plain(item.reason),
         };
     });
 }

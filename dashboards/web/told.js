@@ -1,5 +1,6 @@
 // Defaults for what a reply may lack, so that no other part of the page has to ask whether it is
 // there. Events and incidents may come from the log of an older release.
+import { plain } from './phrases.js';
 
 /// Until the first reply about VMs arrives, the status has to do.
 export function whole_guests(told, status) {
@@ -9,8 +10,9 @@ export function whole_guests(told, status) {
 export function whole_incident(told) {
     return {
         worst: 'unknown',
-        headline: 'An incident',
         ...told,
+        headline: plain(told.headline ?? 'An incident'),
+        downtime: told.downtime ?? [],
         end: told.end ?? null,
         nodes: told.nodes ?? [],
     };

@@ -49,6 +49,7 @@ export interface View {
         isolated: boolean;
         coordinator: string | null;
         lease_remaining_ms: number | null;
+        fence: { node: string; device: string; ready: boolean | null; age_ms: number }[];
         fenceable: { node: string; state: string }[];
         peers: Member[];
     };

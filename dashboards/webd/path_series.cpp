@@ -55,7 +55,7 @@ void PathSeries::Series::add(const api::Path& path, Instant now) {
             sample.rtt_us = rtt_us;
             sample.rtt_peer = name;
         }
-        if (added.received == 0 && peer.loss == 1.0) {
+        if (peer.loss == 1.0) {
             sample.loss = 1.0;
             sample.loss_peer = name;
         }

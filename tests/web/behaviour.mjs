@@ -60,6 +60,16 @@ export const behaviour = {
             return null;
         },
     },
+    'keyboard: the skip link keeps the tab': {
+        run: async (page) => {
+            const address = page.url();
+            await page.locator('.skip').press('Enter');
+            return [
+                (await focused(page)) !== 'nodes' && 'the focus is not on the nodes',
+                page.url() !== address && `the address is ${page.url()}`,
+            ];
+        },
+    },
     'keyboard: arrows walk through the matrix, Enter shows both directions': {
         run: async (page) => {
             await page.locator('#matrix td[tabindex="0"]').focus();
@@ -108,9 +118,38 @@ export const behaviour = {
         run: async (page, daemon) => {
             await daemon.play('lost');
             await page.waitForSelector('.countdown');
+            await page.locator('[data-open="vm 103"]').click();
+            await page.waitForSelector('#evidence :text("103 is unknown on n3")');
             await daemon.play('fenced');
+            await page.waitForSelector('#evidence :text("103 is running on n1")');
+            await page.keyboard.press('Escape');
             await page.waitForSelector('.steps :text("15 of 15 running")', { timeout: 15000 });
             return null;
+        },
+    },
+    'the side panel gives up on a server that hangs': {
+        run: async (page) => {
+            await page.route('**/api/explain/*', () => null, { times: 1 });
+            await page.locator('.node').first().click();
+            await page.waitForSelector('#evidence :text("did not answer")');
+            await page.keyboard.press('Escape');
+            return null;
+        },
+    },
+    'history has plain words, and the worst mark on top': {
+        needs_scene: true,
+        run: async (page, daemon) => {
+            await daemon.play('back');
+            await page.reload();
+            await page.waitForSelector('#incidents .story', { state: 'attached' });
+            const text = await page.locator('#incidents').textContent();
+            const top = await page.locator('.spell').last().getAttribute('class');
+            const wanted = ['condemned n3: silent', 'n3 has booted', 'up to 9s for a reset'];
+            return [
+                ...wanted.map((words) => !text.includes(words) && `"${words}" is missing`),
+                text.match(/incarnation|epoch|resets itself/)?.[0],
+                !top.includes('tone-bad') && `the top mark is ${top}`,
+            ];
         },
     },
     'live: a daemon that comes back ends the silence': {
@@ -135,7 +174,7 @@ export const behaviour = {
             return null;
         },
     },
-    'text of the daemon is never markup': {
+    'text of the daemon is never markup, and commands quote it': {
         needs_scene: true,
         run: async (page, daemon) => {
             await daemon.play('markup');
@@ -145,8 +184,16 @@ export const behaviour = {
             await page.waitForSelector('#items .cause:has-text("<b id=planted>")');
             await page.locator('.vm:has-text("planted")').click();
             await page.waitForSelector('#selection dd:has-text("<b id=planted>")');
+            await page.waitForSelector('#selection dd:text-is("16 MiB")');
+            const command = await page.locator('#evidence .rule code').innerText();
             await page.keyboard.press('Escape');
-            return (await page.locator('#planted').count()) === 0 ? null : 'an element was planted';
+            const remedies = await page.locator('#items .remedy code').allTextContents();
+            const wanted = ["inquest vm stop 'a`b'\\''s  c'", 'inquest explain VM'];
+            return [
+                (await page.locator('#planted').count()) > 0 && 'an element was planted',
+                !/^inquest explain '<b .*>'$/.test(command) && `it prints ${command}`,
+                !wanted.every((one) => remedies.includes(one)) && `it prints ${remedies}`,
+            ];
         },
     },
     'an expired log-in leads to the log-in page': {

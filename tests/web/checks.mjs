@@ -156,6 +156,12 @@ async function check_first_screen(page, name) {
         .locator('#node-list')
         .evaluate((list) => list.offsetTop + list.offsetHeight);
     judge(`${name}: a phone's first screen`, end > height && `the tiles end at ${end} px`);
+    const button = await page.locator('.node').first().boundingBox();
+    judge(`${name}: a finger hits a node`, button.height < 44 && `${button.height} px high`);
+    const cut = await page
+        .locator('#matrix .path')
+        .evaluateAll((all) => all.filter((one) => one.scrollWidth > one.clientWidth).length);
+    judge(`${name}: the paths' names are whole`, cut > 0 && `${cut} are cut`);
 }
 
 async function visit(browser, daemon, name, scene) {

@@ -11,7 +11,7 @@ export const scenes = {
     },
     night: {
         head: 'Healthy',
-        says: ['1 stopped', 'old-wiki', 'were degraded'],
+        says: ['1 stopped', 'old-wiki', '(sw-a) was down'],
         tabs: ['Forecast', 'History'],
         wait: day('1 incident'),
     },
@@ -28,7 +28,7 @@ export const scenes = {
         says: ['muted by alice', 'unsynchronized clock'],
         lacks: ['switch port of n3'],
     },
-    'switch-off': { head: 'Warning', items: ['path-down leg-a'], lacks: ['degraded'] },
+    'switch-off': { head: 'Warning', items: ['path-down leg-a'], lacks: ['degraded', 'Cause'] },
     detour: { head: 'Warning', items: ['path-down ib'], says: ['and traffic goes round ib over'] },
     'own-leg': { head: 'Warning', items: ['path-down leg-b'] },
     worsening: { head: 'Warning', items: ['path-unreliable lan,leg-b', 'path-unreliable leg-a'] },
@@ -66,7 +66,7 @@ export const scenes = {
         wait: '.steps',
         opens: '[data-open="node n3"]',
     },
-    back: { head: 'Healthy', wait: day('1 incident') },
+    back: { head: 'Healthy', tabs: ['History'], wait: day('2 incidents') },
     eight: {
         head: 'Warning',
         items: ['node-unfenceable rack2-kvm5', 'path-down ib', 'power-cut-no-failover rack2-kvm2'],
@@ -76,6 +76,8 @@ export const scenes = {
     many: {
         head: 'Critical',
         items: ['node-failed n29', 'path-down ib', 'path-down lan-a', 'path-down lan-b'],
+        says: ['no heartbeats from n20 to n12 on lan-a'],
+        lacks: ['->'],
         steps: 'done,done,now,next',
     },
     observing: { head: 'Healthy', says: ['observing', 'No VM is guarded'] },
@@ -83,7 +85,16 @@ export const scenes = {
         head: 'Critical',
         items: ['no-quorum n1'],
         says: ['n1 halts 15 VMs within 12 s', '45 unknown'],
+        wait: '#node-list [data-item="n2"][data-tone="warn"]',
         is_brief: true,
+    },
+    half: {
+        head: 'Critical',
+        items: ['no-quorum n1'],
+        says: ['The VMs of n1 keep running', 'No guarded VM starts'],
+        lacks: ['halts'],
+        tabs: ['History'],
+        wait: '#node-list [data-item="n4"][data-tone="warn"]',
     },
     silent: { head: 'Health is not known', after: 'healthy', wait: 'html.silent' },
     stopped: {
@@ -106,6 +117,7 @@ export const marked = {
     unproven: ['node n3'],
     eight: ['cable of rack2-kvm8 on ib'],
     many: ['switch sw-a', 'switch sw-b', 'switch sw-ib', 'cable of n7 on lan-b', 'node n29'],
+    half: ['node n3', 'node n4'],
     'no-quorum': ['node n1', 'node n2', 'node n3', 'node n4'],
 };
 
@@ -113,6 +125,6 @@ export const marked = {
 export const charted = {
     healthy: '[data-chart="lan round trip"]:has(.curve[d*="L"]):has(.outage[d=""])',
     'leg-dead': '[data-chart="leg-b loss"]:has-text("100 % (n3)")',
-    'switch-off': '[data-chart="leg-a loss"]:has(.outage[d*="V0"]):has-text("100 %")',
+    'switch-off': '[data-chart="leg-a loss"]:has(.outage[d*="V0"]) b:text-is("100 %")',
     worsening: '[data-chart="leg-a loss"]:has-text("% (n3)")',
 };

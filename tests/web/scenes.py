@@ -30,9 +30,8 @@ def last_night(now: datetime) -> datetime:
 def switch_rebooted(world: World, begin: datetime) -> None:
     """A switch that was away for three minutes, and what was told of it."""
     lasts = timedelta(seconds=187)
-    world.incidents.append(incident(begin, lasts, world.members, "degraded",
-                                    "n2, n3 and n4 were degraded for 3min: "
-                                    "leg-a is down (sw-a)"))
+    world.incidents.append(incident(begin, lasts, [], "degraded",
+                                    "leg-a (sw-a) was down for 3m07s"))
     for name in PEERS:
         world.events += [
             event(begin, "path", name, "late", was="fresh", path="leg-a"),
@@ -176,6 +175,10 @@ def death(now: datetime, begin: datetime) -> World:
     then(70, "member", "n3", "2.1", was="1.1", reason="new incarnation: it has booted")
     for path in PATHS:
         then(70.2, "path", "n3", "fresh", was="silent", path=path)
+    then(70.5, "agreed", "n3", "accepted",
+         reason="n3 began incarnation 2, which proves that the condemned one has ended")
+    then(70.6, "agreed", "n3", "accepted",
+         reason="n3 resets itself within 9s of its last lease (hardware watchdog)")
     then(71, "verdict", "n3", "alive", was="fenced")
     world.events += [told for after, told in script if after <= past]
 
@@ -194,6 +197,12 @@ def death(now: datetime, begin: datetime) -> World:
         world.incidents.append(incident(begin, timedelta(seconds=71), ["n3"], "lost",
                                         "n3 was lost for 71s, and is well again"))
     fail_over(world, past)
+    if past >= 71:
+        world.incidents[-1].update(
+            downtime=[{"vm": "103", "cause": "node", "down_ms": 10_000, "exact": True}],
+            headline="103 was down for 10s; " + world.incidents[-1]["headline"])
+        world.incidents.append(incident(begin - timedelta(minutes=2), timedelta(seconds=20), ["n3"],
+                                        "degraded", "n3's cable on leg-b was down for 20s"))
     return world
 
 
@@ -280,12 +289,25 @@ def no_quorum(now: datetime) -> World:
     return world
 
 
+def half(now: datetime) -> World:
+    """Two of four voters are off. The other two have no quorum, and renew each other's lease."""
+    world = no_quorum(now)
+    del world.verdicts["n2"]
+    for vm in world.vms:
+        vm.state = "unknown" if world.is_gone(vm.owner or "") else "running"
+    world.isolated, world.lease_ms, world.all_vote = False, 29_600, True
+    return world
+
+
 def markup(now: datetime) -> World:
     """A daemon whose words look like HTML."""
     world = rack(now)
     planted = "<b id=planted>sw-a</b> <img src=x onerror=alert(1)>"
-    world.faults.append((planted, "", planted))
-    world.vms.append(Vm(planted, "n2", "paused", planted))
+    world.faults += [(planted, "", planted), ("lan", "", planted)]
+    world.vms.append(Vm(planted, "n2", "paused", planted, memory_mib=16))
+    world.checked = [{"code": "clock-unsynchronized", "subject": "n1", "node": "n1",
+                      "what": "n1 has an unsynchronized clock",
+                      "remedy": r"Run `inquest vm stop 'a`b'\''s  c'`, or `inquest explain VM`."}]
     world.verdicts["n2"] = ("degraded", planted)
     world.events.append(event(now, "verdict", planted, "lost", reason=planted))
     return world
@@ -302,5 +324,5 @@ SCENES: dict[str, Callable[[datetime], World]] = {
     "observing": observing, "no-quorum": no_quorum, "silent": healthy,
     "markup": markup, "own-leg": own_leg, "worsening": worsening,
     "muted": muted, "stopped": healthy, "starting": after(13), "unproven": unproven,
-    "logged-out": healthy, "detour": detour,
+    "logged-out": healthy, "detour": detour, "half": half,
 }

@@ -33,6 +33,7 @@ class Vm:
     state: str = "running"
     why: str = ""
     guest_name: str = ""
+    memory_mib: int = 4096
 
 
 @dataclass
@@ -55,6 +56,7 @@ class World:
     untrusted: str = ""  # the node whose watchdog is not trusted
     armed: bool = True
     isolated: bool = False
+    all_vote: bool = False
     lease_ms: int = 29_600
     since: datetime = datetime(2026, 1, 1, tzinfo=timezone.utc)
 
@@ -70,7 +72,7 @@ class World:
         return 1 if self.isolated else sum(not self.is_gone(name) for name in self.voters())
 
     def voters(self) -> list[str]:
-        return self.members[:5 if len(self.members) > 4 else 3]
+        return self.members[:5 if self.all_vote or len(self.members) > 4 else 3]
 
 
 def condemnation(since: datetime, fencing: str = "", receipt: str = "", by: str = "") -> dict:
@@ -123,14 +125,17 @@ def status(world: World, now: datetime) -> dict:
         vms=[{"name": vm.name, "owner": vm.owner, "epoch": 1, "state": vm.state,
               "guest_name": vm.guest_name} for vm in world.vms],
         level=4, path_warnings=world.warnings,
-        fence=[{"node": name, "device": f"bmc-{name}", "ready": True} for name in world.members],
+        fence=[{"node": name, "device": f"bmc-{name}", "ready": True, "age_ms": 20_000}
+               for name in world.members],
         fenceable=[{"node": name, "state": world.fenceable.get(name, "ready")}
                    for name in world.members],
         matrix={"members": world.members, "paths": world.paths,
                 "faults": [what for _, _, what in world.faults],
                 "path_faults": [dict(zip(("path", "node", "what"), one)) for one in world.faults],
                 "views": [view(world, name) for name in world.members]})
-    told["lease"]["length_ms"] = 30_000
+    told["lease"].update(length_ms=30_000, grants=[
+        {"voter": name, "age_ms": 19_000 if world.is_gone(name) else 279}
+        for name in world.voters()])
     told["watchdog"].update(open=world.armed, fed=world.armed, device="/dev/watchdog",
                             reset_within_ms=9000)
     told["terms"] = {"watchdog": "hardware", "trusted": True, "reset_within_ms": 9000,
@@ -185,6 +190,8 @@ def paths(world: World) -> dict:
         told = {**template, "name": name, "fate": FATES[name], "local": local_side(world, name)}
         told["peers"] = [{**template["peers"][0], "name": other, "rtt_us": 180 + 37 * place,
                           "state": world.state(world.members[0], other, name),
+                          "loss": float(not world.is_gone(other) and world.state(
+                              world.members[0], other, name) in ("silent", "blind")),
                           "detour": world.detours.get((other, name), "")}
                          for other in world.members[1:]]
         all_paths.append(told)
@@ -213,7 +220,7 @@ def vms(world: World) -> dict:
                  "group": "", "nodes": [], "on_isolation": "auto", "restarts": 3,
                  "guest_name": vm.guest_name,
                  "fits": [name for name in world.members if not world.is_gone(name)],
-                 "window_ms": 3_600_000, "memory_mib": 4096, "vcpus": 2, "failures": []}
+                 "window_ms": 3_600_000, "memory_mib": vm.memory_mib, "vcpus": 2, "failures": []}
                 for vm in world.vms],
         "rooms": [{"node": name, "role": "voter", "ready": not world.is_gone(name), "trouble": "",
                    "enforces": True, "memory_mib": 131072, "vcpus": 16,

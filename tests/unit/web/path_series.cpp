@@ -48,6 +48,9 @@ TEST_CASE("path series: a sample has the worst peer since the previous one") {
         CHECK(sample["loss"] == 1);
         CHECK(sample["down"] == 1);
     }
+    SUBCASE("a path that has died since the previous sample") {
+        CHECK(next(reply(R"(silent","loss":1,"reason":")", 1040, 500, 3))["loss"] == 1);
+    }
     SUBCASE("a dead peer") {
         CHECK(next(reply(R"(silent","loss":0,"reason":")", 1000, 500, 3))["down"] == 0);
     }
