@@ -51,8 +51,7 @@ function fencing_of({ status, items }, node) {
 
 /**
  * Of the device whose newest answer is the oldest. In minutes, so that the tile rarely changes.
- * @type {(probes: {node: string, device: string, ready: ?boolean, age_ms: number}[],
- *     name: string) => string}
+ * @type {(probes: View['status']['fence'], name: string) => string}
  */
 function last_check(probes, name) {
     const good = probes.filter((one) => one.node === name && one.ready);

@@ -50,6 +50,7 @@ export interface View {
         coordinator: string | null;
         lease_remaining_ms: number | null;
         fence: { node: string; device: string; ready: boolean | null; age_ms: number }[];
+        fence: { node: string; device: string; ready: boolean | null; age_ms: number }[];
         fenceable: { node: string; state: string }[];
         peers: Member[];
     };

@@ -174,20 +174,21 @@ Server::Server(boost::asio::io_context& io, const config::HttpEndpoint& endpoint
 Server::Server(boost::asio::io_context& io, const config::HttpEndpoint& endpoint,
                ProxmoxLogin& login, Site& site, Live& live)
     : listening_(io), certificate_(std::in_place), login_(&login), site_(site), live_(live) {
-    const auto error = listen(endpoint);
-    if (!error) return;
-    service::log_warning(
-        "inquest-webd",
-        fmt::format("{}: {}: waiting for it; or set another `proxmox_page` in node.toml",
-                    to_text(endpoint), error.message()));
-    listen_later(endpoint);
+    opening_.emplace("/run/inquest-webd", "inquest-webd", "cannot serve the page for Proxmox VE");
+    listen_or_retry(endpoint);
 }
 
-void Server::listen_later(const config::HttpEndpoint& endpoint) {
+void Server::listen_or_retry(const config::HttpEndpoint& endpoint) {
+    const auto refusal = listen(endpoint);
+    if (!refusal) return opening_->succeed();
+    const std::string why =
+        fmt::format("{}: {}: waiting for it; or set another `proxmox_page` in node.toml",
+                    to_text(endpoint), refusal.message());
+    if (opening_->fail(why)) service::log_warning("inquest-webd", why);
     listening_.close();
     next_try_.expires_after(listen_interval);
     next_try_.async_wait([this, endpoint](boost::system::error_code error) {
-        if (!error && listen(endpoint)) listen_later(endpoint);
+        if (!error) listen_or_retry(endpoint);
     });
 }
 

@@ -6,6 +6,7 @@
 #include "dashboards/webd/node_certificate.hpp"
 #include "dashboards/webd/proxmox_login.hpp"
 #include "dashboards/webd/site.hpp"
+#include "heartbeat/base/files/failed_step.hpp"
 #include "heartbeat/base/service/accept_backoff.hpp"
 #include "heartbeat/config/http_endpoint.hpp"
 
@@ -36,7 +37,7 @@ class Server {
     class Session;
 
     boost::system::error_code listen(const config::HttpEndpoint& endpoint);
-    void listen_later(const config::HttpEndpoint& endpoint);
+    void listen_or_retry(const config::HttpEndpoint& endpoint);
     void accept();
     void admit(boost::asio::ip::tcp::socket socket);
     bool make_room(const std::string& visitor);
@@ -46,6 +47,7 @@ class Server {
     boost::asio::steady_timer next_try_{listening_.get_executor()};
     std::optional<HostCheck> hosts_;  ///< a log-in needs none: a foreign name gets no cookie
     std::optional<NodeCertificate> certificate_;
+    std::optional<files::FailedStep> opening_;  ///< only of the server that waits for its address
     ProxmoxLogin* login_ = nullptr;
     Site& site_;
     Live& live_;

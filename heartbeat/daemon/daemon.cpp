@@ -42,7 +42,7 @@ Daemon::Daemon(Parts parts)
     const LeaseFile& previous = watchdog_.lease_file();
     core_.step(read_clocks().now,
                LeaseInherited{previous.inherited(), previous.inherited_stopwatches()});
-    open_network();
+    open_network(parts.run);
     open_control(parts.run);
     open_membership(parts);
     lease_ = std::make_unique<LeaseEnforcer>(core_, watchdog_, *membership_, config_);
@@ -62,7 +62,7 @@ Daemon::Daemon(Parts parts)
 
 Daemon::~Daemon() = default;
 
-void Daemon::open_network() {
+void Daemon::open_network(const std::filesystem::path& run) {
     const auto on_ready = [this] {
         loop_->read_links();
         core_.arm_timer();
@@ -72,12 +72,13 @@ void Daemon::open_network() {
         events_->report(transition_of(change, config_.cluster, core_.name(), clocks.now), clocks);
     };
     links_ =
-        std::make_unique<Links>(io_, journal_, interest_of(config_, traffic_.wanted()),
+        std::make_unique<Links>(io_, journal_, run, interest_of(config_, traffic_.wanted()),
                                 Links::Callbacks{.ready = on_ready, .leg_changed = on_leg_change});
     bonds_ = std::make_unique<BondMender>(
         BondMender::Parts{config_.cluster, core_.node(), *links_, traffic_, journal_});
     detours_ = std::make_unique<Detours>(
-        Detours::Parts{config_, core_.node(), *links_, *bonds_, traffic_.full_size(), journal_});
+        Detours::Parts{config_, core_.node(), *links_, *bonds_, traffic_.full_size(), journal_},
+        run);
     traffic_.open(read_clocks().now);
 }
 
@@ -148,7 +149,7 @@ void Daemon::open_event_log(const Parts& parts) {
     const Clocks clocks = read_clocks();
     const Wall wall = wall_of(clocks.now, clocks);
     event_log_ = std::make_unique<EventLogThread>(
-        parts.state, parts.run,
+        core_.name(), parts.state, parts.run,
         reboot_reason::RunRecord{.incarnation = parts.identity.incarnation,
                                  .session = parts.identity.session,
                                  .boot_id = parts.boot_id,

@@ -71,7 +71,7 @@ class Daemon {
     int run();
 
  private:
-    void open_network();
+    void open_network(const std::filesystem::path& run);
     void open_control(const std::filesystem::path& run);
     void open_membership(Parts& parts);
     void open_event_log(const Parts& parts);

@@ -39,7 +39,13 @@ bool arm(NodeModel& model) {
 bool add_votes(NodeModel& model) {
     if (model.votes_left >= model.votes_needed) return false;
     model.votes_left = model.votes_needed;
+    // The QDevice usually runs on the witness.
+    model.is_needed_by_corosync = false;
     return true;
+}
+
+bool add_corosync_vote(NodeModel& model) {
+    return std::exchange(model.is_needed_by_corosync, false);
 }
 
 bool upgrade(NodeModel& model) {
@@ -180,7 +186,7 @@ bool add_self_level(NodeModel& model) {
 bool trust_watchdog(NodeModel& model) {
     const std::optional<SelfFencing> terms = model.node().self_fencing;
     return terms && terms->watchdog.trusted == Trusted::no &&
-           terms->watchdog.kind != WatchdogKind::software &&
+           terms->watchdog.kind != WatchdogKind::software && !model.has_softdog &&
            rely_on(model, {terms->watchdog.kind, Trusted::yes, terms->watchdog.reset_within});
 }
 
@@ -235,6 +241,8 @@ struct Change {
 constexpr std::array changes{
     Change{"arm", "arm the cluster with `inquest arm`", arm},
     Change{"votes", "bring the missing voters back, or add a witness", add_votes},
+    Change{"qdevice", "repair corosync's QDevice, or add one: see `pvecm status`",
+           add_corosync_vote},
     Change{"upgrade", "upgrade all nodes to this release", upgrade},
     Change{"maintenance", "let the other nodes take VMs again, with `inquest maintenance off NODE`",
            end_maintenance},
@@ -314,10 +322,10 @@ std::vector<Advice> advice_for(const std::vector<NodeModel>& models,
         Advice advice{change.word, change.what};
         const Duration gain = evaluate(change, models, copies, today, advice);
         if (gain == Duration::zero()) continue;
-        // Many hosts cannot announce panics. If no node here does, the advice promises nothing.
+        // If no node announces panics, setup has found that none can, or was told no.
         if (change.apply == announce_panics &&
             std::ranges::none_of(models, &NodeModel::announces_panic))
-            advice.what = "announce panics, if `inquest setup` finds that kernel and network can";
+            continue;
         if (change.apply == speed_up_bmc &&
             std::ranges::any_of(models, is_slow_without_cipher_suite))
             advice.what = "run `inquest setup` to store the BMC's cipher suite, or use Redfish";

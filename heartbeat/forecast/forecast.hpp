@@ -98,8 +98,12 @@ struct Inputs {
     std::vector<NodeInput> nodes{};
     std::vector<ProbeInput> probes{};
     std::vector<VmInput> vms{};
+    /// A `current` of CorosyncWait::max: corosync's quorum would end with the next node, and
+    /// `offered` is the wait if it had a spare vote.
     CorosyncWait corosync_wait{};
     std::size_t starts_at_once = default_starts_at_once;  ///< on each node
+    bool is_witness = false;   ///< it knows neither the storages nor corosync
+    bool has_softdog = false;  ///< also behind watchdog-mux; the nodes are taken to be alike
 };
 
 struct Outage {
@@ -116,7 +120,7 @@ struct Outage {
 struct NodeForecast {
     std::string node;
     std::size_t vms = 0;   ///< 0: the times are those of a VM that its fencing levels cover
-    bool is_down = false;  ///< condemned or fenced: the times are those of its next boot
+    bool is_down = false;  ///< not heard, or condemned: the times are those of its next boot
     std::array<Outage, all_faults.size()> outages{};  ///< in the order of all_faults
     /// Only the faults for which a VM of the node has an action.
     std::map<ServiceFault, Outage> service_outages{};

@@ -169,6 +169,9 @@ NodeModel model_of(const ClusterState& state, const AgreedMember& member, const 
                    const Inputs& inputs) {
     NodeModel model;
     model.corosync_wait = inputs.corosync_wait;
+    model.is_needed_by_corosync = inputs.corosync_wait.current == CorosyncWait::max;
+    if (model.is_needed_by_corosync) model.corosync_wait.current = inputs.corosync_wait.offered;
+    model.is_seen_from_witness = inputs.is_witness;
     model.state.level = std::max(state.level, oldest_running_level);
     model.state.armed = state.armed;
     model.state.timing = state.timing;
@@ -177,7 +180,7 @@ NodeModel model_of(const ClusterState& state, const AgreedMember& member, const 
     model.state.members = {member,
                            {.id = state.next_id(), .join_state = AgreedMember::JoinState::joined}};
     if (is_own_bmc(state, member, member.bmc)) model.give_bmc_identity();
-    model.is_down = member.condemnation.has_value();
+    model.is_down = member.condemnation.has_value() || !index.node(member.id).is_up;
     // Asked of the real state, since a made-up VM would end the exemption.
     model.is_exempt = is_exempt_from_fencing(state, member);
     // A node that is down now gets the times of its next boot.
@@ -193,6 +196,7 @@ NodeModel model_of(const ClusterState& state, const AgreedMember& member, const 
     }
     model.votes_needed = votes_needed(static_cast<int>(state.votes()));
     model.announces_panic = index.node(member.id).announces_panic;
+    model.has_softdog = inputs.has_softdog;
     model.has_third_path = has_third_path(state, member);
     model.is_pulse_read = std::ranges::all_of(survivors, [&](const AgreedMember* other) {
         return other->votes == Vote::no || share_rdma_path(state, member, *other);

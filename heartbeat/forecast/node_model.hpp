@@ -27,15 +27,18 @@ struct NodeModel {
     std::map<std::string, DeviceModel> devices{};
     std::vector<VmInput> vms{};  ///< in the order of the state's
     bool has_own_vms = true;     ///< false: the one VM is made up
-    bool is_down = false;        ///< it is condemned or fenced already
+    bool is_down = false;        ///< it is not heard, or condemned
     bool is_exempt = false;      ///< from fencing, by maintenance mode
     OrderWait order{};
     CorosyncWait corosync_wait{};
+    bool is_needed_by_corosync = false;
+    bool is_seen_from_witness = false;
     int votes_left = 0;  ///< of the other voters that are up
     int votes_needed = 0;
     bool announces_panic = false;
     bool is_pulse_read = false;  ///< over RDMA, by each voter that may coordinate
     bool has_ceph_monitor = false;
+    bool has_softdog = false;
     /// A disk or RDMA path in a failure domain of its own outlasts a restart of networking, and of
     /// a switch.
     bool has_third_path = false;

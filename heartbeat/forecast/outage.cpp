@@ -30,8 +30,7 @@ std::string why_not_condemned(const NodeModel& model) {
         return fmt::format("the other nodes have no quorum without it (votes: {} left, {} needed)",
                            model.votes_left, model.votes_needed);
     if (model.is_exempt || is_exempt_from_fencing(model.state, model.node()))
-        return fmt::format("{}maintenance mode exempts it from fencing",
-                           model.has_own_vms ? "" : "it runs no VMs, and ");
+        return "maintenance mode exempts it from fencing";
     return "";
 }
 
@@ -76,6 +75,8 @@ std::string why_no_proof(const NodeModel& model, Fault fault, const FencingRepla
 
 /// Empty: every VM would start after its proof.
 std::string why_no_start(const NodeModel& model) {
+    if (model.is_needed_by_corosync)
+        return "corosync has no quorum without it, so Proxmox VE starts no VM";
     std::string vms = vm_names(model, [&](std::size_t vm) { return !model.vms[vm].has_room; });
     if (!vms.empty()) return "no other node can take " + vms;
     vms =
@@ -187,10 +188,11 @@ Outage outage_after(const NodeModel& model, Fault fault, const FencingReplay& re
         const StartWait own = start_wait(model, model.vms[vm], replay);
         if (own.until > longest.until) longest = own;
     }
-    const std::string why =
+    std::string why =
         longest.until > last->at ? longest.why : describe_proof(model, fault, replay, *last);
-    return {std::max(longest.until, last->at) + model.order.length + start_time,
-            why + (model.order.why.empty() ? "" : "; then " + model.order.why), last->at, "",
+    if (!model.order.why.empty()) why += "; then " + model.order.why;
+    if (model.is_seen_from_witness) why += "; only a host knows what storage and corosync add";
+    return {std::max(longest.until, last->at) + model.order.length + start_time, why, last->at, "",
             long_lease_vms(model, replay)};
 }
 

@@ -51,10 +51,13 @@ Outage after_failed_storage(const NodeModel& model, const HasAction& recovers) {
     if (std::string why = why_no_move(model, recovers, storage_part); !why.empty())
         return {{}, std::move(why)};
     const Duration timeout = recovery_policy(model.state).storage_timeout;
-    return {timeout + storage_noticed_within + model.order.length + start_time,
+    const bool is_on_san = std::ranges::any_of(model.vms, &VmInput::is_on_san);
+    const Duration path_tries = is_on_san ? path_failover_allowance : Duration::zero();
+    return {path_tries + timeout + storage_noticed_within + model.order.length + start_time,
             "its VMs are powered off after " + text(timeout) + " of errors" +
                 exceptions(model, recovers, ", except ", "--on-storage-loss") +
-                "; I/O errors of a shared file count as a hang"};
+                (is_on_san ? "; multipath first tries each path, and adds its `no_path_retry`"
+                           : "; I/O errors of a shared file count as a hang")};
 }
 
 /// The fence takes as long as for a host that hangs.

@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <initializer_list>
 #include <optional>
 
 namespace inquest::health {
@@ -21,10 +22,9 @@ std::optional<Duration> time_lost(const api::Status& status, const api::Peer& pe
         if (path.age) silence = std::min(*path.age, silence.value_or(*path.age));
     }
     if (!peer.condemned || (silence && !is_up(peer))) return silence;
-    const auto now = parse_wall(status.time);
-    const auto condemned = parse_wall(peer.condemned->time);
-    if (!now || !condemned) return std::nullopt;
-    return *now - *condemned + peer.condemned->silence.value_or(Duration::zero());
+    const auto condemned = time_since(status, peer.condemned->time);
+    if (!condemned) return std::nullopt;
+    return *condemned + peer.condemned->silence.value_or(Duration::zero());
 }
 
 /// False if the forecast's proof is overdue, or counts on a device that has failed or is on hold.
@@ -38,11 +38,12 @@ bool still_holds(Duration fenced_after, Duration lost, const api::Peer& peer) {
     return left + peer.condemned->silence.value_or(Duration::zero()) >= *peer.self_fence_left;
 }
 
-/// Until the VMs start by themselves. Nothing: no proof is in sight.
-std::optional<Duration> failover_wait(const Replies& replies, const api::Peer& peer) {
-    using Fault = api::ForecastFault;
+/// Until the VMs start by themselves, by the first of `faults` whose forecast still holds. Nothing:
+/// no proof is in sight.
+std::optional<Duration> failover_wait(const Replies& replies, const api::Peer& peer,
+                                      std::initializer_list<api::ForecastFault> faults) {
     const std::optional<Duration> lost = time_lost(replies.status, peer);
-    for (const Fault fault : {Fault::hang, Fault::power_and_bmc}) {
+    for (const api::ForecastFault fault : faults) {
         const api::Outage* outage = forecast_of(replies.vms, peer.name, fault);
         if (outage == nullptr || !lost || !outage->fenced_after ||
             !still_holds(*outage->fenced_after, *lost, peer))
@@ -54,13 +55,19 @@ std::optional<Duration> failover_wait(const Replies& replies, const api::Peer& p
     return peer.self_fence_left > Duration::zero() ? peer.self_fence_left : std::nullopt;
 }
 
-std::string countdown(Duration wait) {
-    const auto seconds = std::chrono::ceil<std::chrono::seconds>(wait).count();
-    return seconds == 0 ? "in a moment" : fmt::format("in {} s", seconds);
+/// A sentence if `wait` counts on a BMC, which may have lost its power with its host.
+std::string without_bmc(const Replies& replies, const api::Peer& peer, Duration wait) {
+    const api::Outage* outage =
+        forecast_of(replies.vms, peer.name, api::ForecastFault::power_and_bmc);
+    const auto longer = failover_wait(replies, peer, {api::ForecastFault::power_and_bmc});
+    const std::string lead = " If the BMC of " + peer.name + " does not answer, ";
+    if (outage == nullptr || (!longer && outage->fenced_after)) return "";
+    if (!longer) return lead + "you will have to confirm that it is off.";
+    return *longer < wait + proof_slack ? "" : lead + "the start comes " + countdown(*longer) + ".";
 }
 
 /// Adds "They start by themselves in 19 s", or what keeps them down after the fencing.
-void add_outlook(const Replies& replies, Finding& finding) {
+void add_outlook(const Replies& replies, const api::Peer& peer, Finding& finding) {
     const api::Room* room = find_room(replies.vms, finding.node);
     std::vector<std::string> starting, stranded;
     for (const std::string& name : finding.vms) {
@@ -86,7 +93,8 @@ void add_outlook(const Replies& replies, Finding& finding) {
         finding.impact += fmt::format(" {} counts as fenced {}, but {}.", finding.node,
                                       countdown(*finding.wait), forecast->why);
     } else {
-        finding.impact += (is_one ? " It" : " They") + start;
+        finding.impact +=
+            (is_one ? " It" : " They") + start + without_bmc(replies, peer, *finding.wait);
         finding.remedy =
             "Nothing to do for the failover. Afterwards check " + finding.node + ", and boot it.";
     }
@@ -111,6 +119,16 @@ void ask_person(const api::Peer& peer, Finding& finding) {
 }
 
 }  // namespace
+
+std::string countdown(Duration wait) {
+    const auto seconds = std::chrono::ceil<std::chrono::seconds>(wait).count();
+    return seconds == 0 ? "in a moment" : fmt::format("in {} s", seconds);
+}
+
+std::optional<Duration> time_since(const api::Status& status, const std::string& then) {
+    const auto now = parse_wall(status.time), begin = parse_wall(then);
+    return now && begin ? std::optional(*now - *begin) : std::nullopt;
+}
 
 const api::Outage* forecast_of(const api::Vms& vms, const std::string& node,
                                api::ForecastFault fault) {
@@ -144,9 +162,10 @@ void describe_failover(const Replies& replies, const api::Peer& peer, Finding& f
         return;
     }
     finding.impact += finding.vms.size() == 1 ? " is down." : " are down.";
-    finding.wait = failover_wait(replies, peer);
+    finding.wait =
+        failover_wait(replies, peer, {api::ForecastFault::hang, api::ForecastFault::power_and_bmc});
     if (!finding.wait) return ask_person(peer, finding);
-    add_outlook(replies, finding);
+    add_outlook(replies, peer, finding);
     if (peer.condemned && peer.condemned->held)
         finding.remedy = fmt::format(
             "Wait for its watchdog. If {0} has really failed, `inquest release {0}` is faster.",

@@ -24,6 +24,8 @@ class PortFilter {
     /// Loads the rules if they have changed, or a firewall's reload has deleted them. Removes them
     /// if the administrator has taken libvirt's TLS over. Logs each new error.
     void follow(const config::HostConfig& host);
+    /// Empty unless the last attempt has failed.
+    const std::string& error() const { return logged_; }
 
  private:
     std::string rules_;

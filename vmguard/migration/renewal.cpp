@@ -87,9 +87,14 @@ void keep_renewing(const std::filesystem::path& etc, const std::filesystem::path
     Credentials loaded;
     PortFilter filter;
     files::FailedStep renewal(run, program_name, "cannot renew the certificate for migrations");
+    files::FailedStep filtering(run, program_name, "cannot keep strangers from libvirt's port");
     while (config::has_managed_tls(etc)) {
         try {
             filter.follow(read_host(etc));
+            if (filter.error().empty())
+                filtering.succeed();
+            else
+                filtering.fail(filter.error());
             renew(etc, loaded);
             renewal.succeed();
         } catch (const std::exception& failure) {

@@ -1,5 +1,6 @@
 #include "vmguard/proxmox/hypervisor.hpp"
 
+#include "heartbeat/base/files/failed_step.hpp"
 #include "heartbeat/base/service/clocks.hpp"
 #include "heartbeat/base/service/failure.hpp"
 #include "heartbeat/base/service/shortage_watch.hpp"
@@ -20,6 +21,7 @@
 #include "vmguard/proxmox/rules/hook_answer.hpp"
 #include "vmguard/proxmox/rules/starts.hpp"
 #include "vmguard/proxmox/runtime.hpp"
+#include "vmguard/proxmox/spare_vote.hpp"
 #include "vmguard/proxmox/start.hpp"
 #include "vmguard/proxmox/start_at_boot.hpp"
 #include "vmguard/proxmox/story_tasks.hpp"
@@ -98,7 +100,11 @@ class ProxmoxHypervisor final : public vmguard::Hypervisor {
         : callbacks_(std::move(callbacks)),
           context_(std::make_shared<Context>(std::move(log), run_folder)),
           stories_(std::make_shared<StoryTasks>(run_folder)),
-          certificate_(std::make_shared<PageCertificate>(etc)),
+          certificate_(std::make_shared<PageCertificate>(etc, run_folder)),
+          spare_vote_(std::make_shared<SpareVote>(etc, run_folder)),
+          reloading_(std::make_shared<files::FailedStep>(
+              run_folder, "inquest-guardd",
+              "cannot make systemd refuse a second start of a guest")),
           lanes_(io) {
         revoke_permits();
         for (const std::string& id : departures.ids())
@@ -172,10 +178,13 @@ class ProxmoxHypervisor final : public vmguard::Hypervisor {
             looks_again_ = true;
             return;
         }
-        once("systemd", [](Context& context) {
-            if (const auto error = slowly(load_assertions()))
-                context.log("systemd=not-reloaded why=\"" + error->message + "\"");
+        once("systemd", [step = reloading_](Context& context) {
+            const auto error = slowly(load_assertions());
+            if (!error) return step->succeed();
+            step->fail("systemctl daemon-reload: " + error->message);
+            context.log("systemd=not-reloaded why=\"" + error->message + "\"");
         });
+        once("votes", [vote = spare_vote_](Context& context) { vote->look(context); });
         once("sweep", [sweeper = sweeper_](Context& context) { sweeper->sweep(context); });
         once("bulk stops", follow_bulk_stops);
         once("maintenance", follow_node_maintenance);
@@ -185,13 +194,15 @@ class ProxmoxHypervisor final : public vmguard::Hypervisor {
              [sweeper = mapping_sweeper_](Context& context) { sweeper->sweep_mappings(context); });
         run(
             "census",
-            [asked, lister = lister_](Context& context) {
+            [asked, lister = lister_, vote = spare_vote_](Context& context) {
                 const service::ShortageWatch watch;
                 vmguard::Listing listing{.asked = asked, .error = watch.error()};
                 if (!listing.error) {
                     const vmguard::HookState hook = keep_refusals(context);
                     listing = lister->take(context, asked);
                     listing.hook = hook;
+                    if (vote->is_missing())
+                        listing.corosync_wait = {CorosyncWait::max, listing.corosync_wait.current};
                     context.qm_pool.prepare(context.stranded(), listing.memory.available_mib,
                                             asked);
                 }
@@ -366,6 +377,8 @@ class ProxmoxHypervisor final : public vmguard::Hypervisor {
     std::shared_ptr<RemovalWatch> removals_ = std::make_shared<RemovalWatch>();
     std::shared_ptr<StoryTasks> stories_;
     std::shared_ptr<PageCertificate> certificate_;
+    std::shared_ptr<SpareVote> spare_vote_;
+    std::shared_ptr<files::FailedStep> reloading_;
     vmguard::StorageLanes lanes_;
     std::map<std::string, int> queued_;
     std::set<VmUuid> guarded_;  ///< by the last DesiredState of this inquestd

@@ -68,16 +68,16 @@ void PageCertificate::look(const Context& context) {
     // systemd makes the folder for the user of inquest-webd, and removes it when that stops.
     struct stat folder {};
     if (::stat(std::filesystem::path(page_certificate_file).parent_path().c_str(), &folder) != 0)
-        return;
+        return copying_.succeed();
     if (!config::proxmox_page(etc_).endpoint) {
         ::unlink(page_certificate_file);
-        return;
+        return copying_.succeed();
     }
     const auto copied = copy_certificate(folder.st_uid);
-    const std::error_code error = copied ? std::error_code() : copied.error();
-    if (std::exchange(last_error_, error) != error && error)
-        context.log("page-certificate=not-copied from=/etc/pve/local why=\"" + error.message() +
-                    "\"");
+    if (copied) return copying_.succeed();
+    const std::string why = copied.error().message();
+    if (copying_.fail("/etc/pve/local: " + why))
+        context.log("page-certificate=not-copied from=/etc/pve/local why=\"" + why + "\"");
 }
 
 }  // namespace inquest::proxmox

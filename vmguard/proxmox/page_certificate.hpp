@@ -2,10 +2,10 @@
 // in /etc/pve can also read the keys of all other nodes.
 #pragma once
 
+#include "heartbeat/base/files/failed_step.hpp"
 #include "vmguard/proxmox/context.hpp"
 
 #include <filesystem>
-#include <system_error>
 #include <utility>
 
 namespace inquest::proxmox {
@@ -13,14 +13,17 @@ namespace inquest::proxmox {
 class PageCertificate {
  public:
     /// `etc` has node.toml.
-    explicit PageCertificate(std::filesystem::path etc) : etc_(std::move(etc)) {}
+    PageCertificate(std::filesystem::path etc, const std::filesystem::path& run)
+        : etc_(std::move(etc)),
+          copying_(run, "inquest-guardd",
+                   "cannot copy the node's certificate for the status page") {}
 
     /// One thread at a time. It may wait for /etc/pve. The last copy stays while that is away.
     void look(const Context& context);
 
  private:
     std::filesystem::path etc_;
-    std::error_code last_error_;
+    files::FailedStep copying_;
     Instant next_look_;
 };
 

@@ -3,6 +3,8 @@
 #include "heartbeat/base/files/reading.hpp"
 #include "heartbeat/base/files/whole_file.hpp"
 
+#include <algorithm>
+#include <functional>
 #include <system_error>
 #include <tuple>
 #include <utility>
@@ -10,35 +12,46 @@
 namespace inquest::files {
 namespace {
 
-std::filesystem::path failure_file(const std::filesystem::path& run, std::string_view program) {
-    return run / (std::string(program) + ".failed");
-}
+constexpr std::size_t failure_bytes_max = 1024;
+constexpr std::size_t failed_steps_max = 8;
+
+std::string failure_prefix(std::string_view program) { return std::string(program) + ".failed-"; }
 
 }  // namespace
 
 FailedStep::FailedStep(const std::filesystem::path& run, std::string_view program, std::string what)
-    : file_(failure_file(run, program)), what_(std::move(what)) {
-    succeed();
+    : file_(run / (failure_prefix(program) + std::to_string(std::hash<std::string>()(what)))),
+      what_(std::move(what)) {
+    std::error_code ignored;
+    std::filesystem::remove(file_, ignored);
 }
 
 bool FailedStep::fail(const std::string& cause) {
     // A full run folder is an item of its own.
-    std::ignore = write_whole(file_, what_ + "\n" + cause, Readers::everybody);
+    std::ignore =
+        write_whole(file_, (what_ + "\n" + cause).substr(0, failure_bytes_max), Readers::everybody);
     return std::exchange(cause_, cause) != cause;
 }
 
 void FailedStep::succeed() {
     std::error_code ignored;
-    std::filesystem::remove(file_, ignored);
-    cause_.clear();
+    if (std::exchange(cause_, std::nullopt)) std::filesystem::remove(file_, ignored);
 }
 
-std::optional<StepFailure> failed_step_of(const std::filesystem::path& run,
-                                          std::string_view program) {
-    const std::string text = read_start(failure_file(run, program)).value_or("");
-    const std::size_t end = text.find('\n');
-    if (end == std::string::npos) return std::nullopt;
-    return StepFailure{text.substr(0, end), text.substr(end + 1)};
+std::vector<StepFailure> failed_steps_of(const std::filesystem::path& run,
+                                         std::string_view program) {
+    std::vector<StepFailure> all;
+    std::error_code error;
+    for (std::filesystem::directory_iterator entry(run, error), end;
+         !error && entry != end && all.size() < failed_steps_max; entry.increment(error)) {
+        const std::string name = entry->path().filename();
+        if (!name.starts_with(failure_prefix(program)) || name.ends_with(".new")) continue;
+        const std::string text = read_whole(entry->path(), failure_bytes_max).value_or("");
+        if (const std::size_t line = text.find('\n'); line != std::string::npos)
+            all.push_back({text.substr(0, line), text.substr(line + 1)});
+    }
+    std::ranges::sort(all, {}, &StepFailure::what);
+    return all;
 }
 
 }  // namespace inquest::files

@@ -5,13 +5,14 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace inquest::files {
 
 class FailedStep {
  public:
-    /// `what` follows the program's name: "cannot write its files". A failure that an earlier run
-    /// has left is withdrawn.
+    /// `what` follows the program's name, and tells its steps apart: "cannot write its files". A
+    /// failure that an earlier run has left is withdrawn.
     FailedStep(const std::filesystem::path& run, std::string_view program, std::string what);
 
     /// True if the cause is new. Repeating a cause also repeats a write that has failed.
@@ -21,7 +22,7 @@ class FailedStep {
  private:
     std::filesystem::path file_;
     std::string what_;
-    std::string cause_;
+    std::optional<std::string> cause_;
 };
 
 struct StepFailure {
@@ -29,8 +30,8 @@ struct StepFailure {
     std::string cause;
 };
 
-/// Nothing while the program's step works.
-std::optional<StepFailure> failed_step_of(const std::filesystem::path& run,
-                                          std::string_view program);
+/// Ordered by `what`. It follows no link, because the program may not be trusted.
+std::vector<StepFailure> failed_steps_of(const std::filesystem::path& run,
+                                         std::string_view program);
 
 }  // namespace inquest::files

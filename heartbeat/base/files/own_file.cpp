@@ -22,8 +22,7 @@ std::optional<Error> write_own_file(const std::filesystem::path& file, std::stri
                                     Readers readers) {
     const Result<void> written = write_whole(file, text, readers);
     if (written) return std::nullopt;
-    return Error{trouble(file, written.error()) +
-                 ": free space, or make the directory writable for inquestd"};
+    return Error{trouble(file, written.error()) + ": free space, or make the directory writable"};
 }
 
 tl::expected<std::optional<std::string>, std::string> read_own_file(

@@ -62,7 +62,8 @@ std::string counted(std::size_t count, const std::string& what) {
 std::string summary(const ClusterConfig& cluster) {
     return counted(cluster.members.size(), "node") + ", " + counted(cluster.paths.size(), "path") +
            ", detects a lost node in about " +
-           text(cluster.timing.path_limit + cluster.timing.beat_interval);
+           text(cluster.timing.path_limit + cluster.timing.beat_interval) +
+           ", and fences a silent one after " + text(cluster.timing.condemn_after);
 }
 
 const char* word(Severity severity) { return severity == Severity::error ? "error" : "warning"; }

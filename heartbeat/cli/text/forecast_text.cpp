@@ -60,9 +60,10 @@ std::string outage_table(const Screen& screen, const std::vector<api::NodeForeca
         Column& column = all.emplace_back(Column{title, {}});
         for (const api::NodeForecast& node : nodes) {
             const api::Outage* outage = outage_after(node, fault);
-            const std::string length = node.down           ? "down"
-                                       : outage == nullptr ? "?"
-                                                           : outage_length(outage->seconds);
+            const std::string length = node.down                ? "down"
+                                       : outage == nullptr      ? "?"
+                                       : outage->seconds == 0.0 ? "no VMs"
+                                                                : outage_length(outage->seconds);
             column.cells.push_back(length == "never" ? paint(screen, Tone::bad, length) : length);
         }
     }
@@ -119,7 +120,8 @@ std::string service_outages_text(const Screen& screen,
             text += paragraph(padded(row.title, title_width), some_nodes(names) + ": " + outage,
                               screen.width);
     }
-    return text.empty() ? "" : "\nIf a node lives, and its VMs serve nobody:\n" + text;
+    return text.empty() ? ""
+                        : "\nIf a disk, an uplink or a guest fails on a running node:\n" + text;
 }
 
 std::string advice_text(const Screen& screen, const api::Vms& reply, std::size_t nodes_up) {
@@ -171,7 +173,7 @@ std::string forecast_text(const Screen& screen, const api::Vms& reply) {
         if (!node.down) up.push_back(node);
     }
     return "\n" +
-           paragraph("", "If a node fails, its VMs are started elsewhere after:", screen.width) +
+           paragraph("", "If a node fails, its VMs begin to boot elsewhere after:", screen.width) +
            outage_table(screen, nodes) + "\n" + reasons_text(screen, up) +
            service_outages_text(screen, up) + advice_text(screen, reply, up.size());
 }

@@ -12,6 +12,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <chrono>
+#include <iterator>
 
 namespace inquest::daemon {
 namespace {
@@ -19,6 +21,9 @@ namespace {
 /// libknet reports at most this until it has measured a link, which can take minutes in front of a
 /// black hole. The full-size probes report that.
 constexpr std::size_t unmeasured_mtu_bytes = 469;
+
+/// The advice about refused datagrams ends so long after the last one.
+constexpr Duration refusal_lingers = std::chrono::seconds(15);
 
 /// One row for each path that the bus goes over. It warns where the longest ordinary messages need
 /// more than one datagram. A link that takes a detour says nothing of its path.
@@ -47,14 +52,18 @@ void check_bus(const ReplyContext& k, api::Checks& checks) {
     }
 }
 
+/// A delayed beat from before a restart is refused too, but a lost boot file silences its node.
+bool is_heard(MemberId sender, const NodeReport& report, const Roster& roster) {
+    const auto place = roster.index_of(sender);
+    return place && std::ranges::any_of(report.peers, [&](const PeerReport& peer) {
+               return peer.name == roster.name(*place) &&
+                      (peer.verdict == Verdict::alive || peer.verdict == Verdict::degraded);
+           });
+}
+
 /// The refused heartbeats that need an administrator's attention.
-void check_refused(std::map<std::string, std::uint64_t> refused, const NodeReport& report,
-                   bool agrees, api::Checks& checks) {
-    // A delayed beat from before a restart is ancient too. A lost boot file silences its node.
-    const auto is_heard = [](const PeerReport& peer) {
-        return peer.verdict == Verdict::alive || peer.verdict == Verdict::degraded;
-    };
-    if (std::ranges::all_of(report.peers, is_heard)) refused.erase("ancient");
+void check_refused(const ReplyContext& k, const std::map<std::string, std::uint64_t>& refused,
+                   const NodeReport& report, api::Checks& checks) {
     struct Cure {
         const char* reason;
         const char* what;
@@ -77,12 +86,16 @@ void check_refused(std::map<std::string, std::uint64_t> refused, const NodeRepor
     };
     for (const Cure& cure : cures) {
         const auto found = refused.find(cure.reason);
-        if (found == refused.end()) continue;
+        const auto last = k.traffic.last_refusals().find(cure.reason);
+        if (found == refused.end() || last == k.traffic.last_refusals().end() ||
+            k.clocks.now - last->second.at > refusal_lingers ||
+            is_heard(last->second.sender, report, k.node.roster()))
+            continue;
         checks.push_back(
             api::Check{std::string("refused: ") + cure.reason, api::Check::warning,
                        fmt::format("{} ({} since startup)", cure.what, found->second),
                        // Where members agree nobody keeps files alike by hand.
-                       agrees && cure.is_in_files
+                       k.membership.follows_ledger() && cure.is_in_files
                            ? "a node was removed or has not joined; check `inquest status` "
                              "there, and stop it with `inquest reset-node`"
                            : cure.remedy});
@@ -213,6 +226,7 @@ void check_fences(const ReplyContext& k, api::Checks& checks) {
     const AgreementRunner* runner = k.membership.runner();
     if (runner == nullptr || runner->fenceability().empty()) return;
     std::size_t ready = 0;
+    Duration age{};
     for (const fencing::Fenceability& one : runner->fenceability()) {
         if (const auto slow = slowness_of(one)) {
             api::Check check{"fencing", api::Check::warning, slow->what, slow->remedy};
@@ -225,11 +239,14 @@ void check_fences(const ReplyContext& k, api::Checks& checks) {
             continue;
         }
         ready += one.ready.value_or(false) ? 1 : 0;
+        age = std::max(age, k.clocks.now - one.seen);
     }
     if (ready == runner->fenceability().size())
         checks.push_back(api::Check{
             "fencing", api::Check::ok,
-            fmt::format("all {} fence devices that this node may use are ready", ready)});
+            fmt::format("all {} fence devices that this node may use are ready, as checked within "
+                        "the last {}",
+                        ready, format_duration(std::chrono::ceil<std::chrono::seconds>(age)))});
 }
 
 }  // namespace
@@ -258,7 +275,7 @@ std::string doctor_reply(const ReplyContext& k) {
                                     "journald or the terminal is too slow"});
     }
     const std::map<std::string, std::uint64_t> refused = refused_beats(k);
-    check_refused(refused, report, k.membership.follows_ledger(), checks);
+    check_refused(k, refused, report, checks);
     check_lease(report.lease, checks);
     check_watchdog(k, report.watchdog, checks);
     check_takeover(k, checks);
@@ -269,7 +286,8 @@ std::string doctor_reply(const ReplyContext& k) {
                       .beats = k.node.beats_heard()};
     if (const AgreementRunner* runner = k.membership.runner()) {
         const bus::Counters counters = runner->counters();
-        for (api::Check& found : bus_findings(counters)) reply.checks.push_back(std::move(found));
+        if (k.clocks.now - runner->bus_refused_at() <= refusal_lingers)
+            std::ranges::move(bus_findings(counters), std::back_inserter(reply.checks));
         reply.bus = bus_counters(counters);
     }
     return api::to_json(reply);

@@ -3,6 +3,7 @@
 #include "heartbeat/core/cluster/fence_planning.hpp"
 #include "heartbeat/core/settings/digest.hpp"
 #include "heartbeat/guests/lock_waits.hpp"
+#include "heartbeat/watchdog/trust.hpp"
 #include "netmon/local_side.hpp"
 #include "netmon/uplink.hpp"
 
@@ -184,9 +185,14 @@ api::NodeForecast node_forecast(const forecast::NodeForecast& node) {
 
 forecast::Inputs forecast_inputs(const ReplyContext& k, const ClusterState& state) {
     if (k.membership.runner() == nullptr) return {};
-    return {node_inputs(k), probe_inputs(k), vm_inputs(k, state),
+    const AgreedMember* self = state.member(k.node.roster().id(k.node.roster().self()));
+    return {node_inputs(k),
+            probe_inputs(k),
+            vm_inputs(k, state),
             k.guard == nullptr ? CorosyncWait{} : k.guard->corosync_wait,
-            k.guard == nullptr ? default_starts_at_once : k.guard->starts_at_once};
+            k.guard == nullptr ? default_starts_at_once : k.guard->starts_at_once,
+            self != nullptr && self->role == Role::witness,
+            k.watchdog.doubt() == watchdog::softdog_doubt};
 }
 
 void add_forecast(const ClusterState& state, const placement::Hosts& hosts, forecast::Inputs inputs,

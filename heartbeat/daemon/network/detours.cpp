@@ -140,9 +140,10 @@ void Detours::ask_kernel(std::vector<netmon::HostRoute> wanted, Instant now) {
 }
 
 std::vector<DetourChange> Detours::take(Result<Look> look) {
-    if (!std::exchange(has_call_failed_, !look) && !look)
+    if (!look && routing_.fail(look.error().message()))
         parts_.journal.log(Level::warning, "the routes cannot be read: " + look.error().message());
     if (!look) return {};
+    routing_.succeed();
     note_failures(look->routes);
     const auto before = std::exchange(present_, detours_of(look->routes.present));
     if (!std::exchange(look_, std::move(*look))) {

@@ -4,6 +4,7 @@
 // daemon, and its next start adopts them.
 #pragma once
 
+#include "heartbeat/base/files/failed_step.hpp"
 #include "heartbeat/config/host_config.hpp"
 #include "heartbeat/core/detector/detour_rule.hpp"
 #include "heartbeat/core/node/node.hpp"
@@ -46,7 +47,8 @@ class Detours {
         not_in_plug,     ///< the detour's source address would escape a cut by fence_ceph
     };
 
-    explicit Detours(const Parts& parts) : parts_(parts) {}
+    Detours(const Parts& parts, const std::filesystem::path& run)
+        : parts_(parts), routing_(run, "inquestd", "cannot keep the routes of its detours") {}
 
     /// Call it after each wake of the core. Returns the changes that the kernel has made.
     std::vector<DetourChange> tick(bool is_armed, const BusPassage& bus, Instant now);
@@ -79,6 +81,7 @@ class Detours {
     std::map<Way, PathId> detours_of(const std::vector<netmon::HostRoute>& routes) const;
 
     Parts parts_;
+    files::FailedStep routing_;
     DetourRule rule_;
     KernelCall<Look> call_;
     std::optional<Look> look_;  ///< nothing before the first answer of the kernel
@@ -88,7 +91,6 @@ class Detours {
     std::map<Way, std::string> failures_;
     Instant due_{};
     Instant asked_at_{};
-    bool has_call_failed_ = false;
 };
 
 }  // namespace inquest::daemon

@@ -44,8 +44,11 @@ std::vector<netmon::Destination> destinations_of(const config::HostConfig& confi
 
 }  // namespace
 
-Links::Links(boost::asio::io_context& io, Journal& journal, Interest interest, Callbacks callbacks)
+Links::Links(boost::asio::io_context& io, Journal& journal, const std::filesystem::path& run,
+             Interest interest, Callbacks callbacks)
     : journal_(journal),
+      watching_(run, "inquestd", "cannot follow the changes of its links"),
+      scanning_(run, "inquestd", "cannot read its links and routes"),
       interest_(std::move(interest)),
       callbacks_(std::move(callbacks)),
       watch_(open_watch(interest_.halves)),
@@ -72,10 +75,12 @@ std::vector<netmon::Change> Links::read(Instant now) {
     auto news = watch_.read(ways_);
     retry_at_ = news ? never : now + retry_time;
     if (!news) {
+        watching_.fail("rtnetlink: " + news.error().message());
         journal_.log(Level::warning,
                      fmt::format("rtnetlink: {}: retrying in a second", news.error().message()));
         return {};
     }
+    watching_.succeed();
     for (const netmon::Wanted& half : interest_.halves) {
         if (is_routed(half.path)) watch_.watch_routes();
     }
@@ -100,6 +105,7 @@ void Links::surveyed(Result<Surroundings> found) {
     surveyed_at_ = read_clocks().now;
     survey_due_ = surveyed_at_ + (found ? survey_interval : retry_time);
     if (found) {
+        scanning_.succeed();
         watch_.learn(std::move(found->links));
         ways_ = std::move(found->ways);
         netmon::drop_fallback_routes(table(), interest_.on_links, ways_);
@@ -107,6 +113,7 @@ void Links::surveyed(Result<Surroundings> found) {
         ethernet_ports_ = std::move(found->ethernet_ports);
         return callbacks_.ready();
     }
+    scanning_.fail("rtnetlink: " + found.error().message());
     journal_.log(Level::warning, fmt::format("rtnetlink: {}: rescanning links in a second",
                                              found.error().message()));
 }

@@ -2,6 +2,7 @@
 // people where it is no affair of the core, as the lost leg of a bond.
 #pragma once
 
+#include "heartbeat/base/files/failed_step.hpp"
 #include "heartbeat/config/host_config.hpp"
 #include "heartbeat/daemon/host/journal.hpp"
 #include "heartbeat/daemon/network/link_survey.hpp"
@@ -36,7 +37,8 @@ class Links {
     };
 
     /// Throws service::Failure where the kernel is mute.
-    Links(boost::asio::io_context& io, Journal& journal, Interest interest, Callbacks callbacks);
+    Links(boost::asio::io_context& io, Journal& journal, const std::filesystem::path& run,
+          Interest interest, Callbacks callbacks);
 
     /// From now on the hooks are called.
     void begin();
@@ -69,6 +71,8 @@ class Links {
     void surveyed(Result<Surroundings> found);
 
     Journal& journal_;
+    files::FailedStep watching_;
+    files::FailedStep scanning_;
     Interest interest_;
     std::vector<netmon::Way> ways_;
     std::vector<netmon::HcaPort> hca_ports_;

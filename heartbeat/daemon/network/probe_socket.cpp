@@ -59,19 +59,19 @@ ProbeSocket::~ProbeSocket() {
     paths::close_apart(std::move(opening_));
 }
 
-std::error_code ProbeSocket::keep_open(Instant now) {
-    if (socket_.is_open() || now < opens_at_) return {};
+void ProbeSocket::keep_open(Instant now) {
+    if (socket_.is_open() || now < opens_at_) return;
     if (!opening_.valid()) opening_ = paths::open_frames_apart(place_, {});
-    if (opening_.wait_for(Duration::zero()) != std::future_status::ready) return {};
+    if (opening_.wait_for(Duration::zero()) != std::future_status::ready) return;
     Result<paths::FrameSocket> opened = opening_.get();
     if (!opened) {
         opens_at_ = now + probe_reopen_time;
-        return std::exchange(error_, opened.error()) == opened.error() ? std::error_code() : error_;
+        error_ = opened.error();
+        return;
     }
     error_ = {};
     socket_ = std::move(opened->socket);
     grow_send_buffer(socket_.get());
-    return {};
 }
 
 /// A frame that cannot be sent is like one that is lost.

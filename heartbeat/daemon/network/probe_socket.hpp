@@ -22,9 +22,10 @@ class ProbeSocket {
     ProbeSocket& operator=(const ProbeSocket&) = delete;
     ~ProbeSocket();
 
-    /// Opens the socket on another thread, also some seconds after a failure. Returns the error of
-    /// an attempt that has just failed, unless it repeats the last one.
-    std::error_code keep_open(Instant now);
+    /// Opens the socket on another thread, also some seconds after a failure.
+    void keep_open(Instant now);
+    /// Of the last attempt to open it.
+    std::error_code error() const { return error_; }
     void send(const wire::VlanProbe& probe, paths::VlanId vlan, const wire::Keyring& keys);
     /// Reads at most `frames_max` frames, and passes the authentic probes on. Returns false if it
     /// may have missed any.

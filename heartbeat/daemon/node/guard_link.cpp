@@ -19,7 +19,8 @@ GuardLink::GuardLink(const Parts& parts)
       detours_(parts.detours),
       speed_of_(parts.speed_of),
       uplink_monitor_({parts.core.identity(), parts.core.node(), parts.links, parts.traffic,
-                       parts.membership, parts.journal}),
+                       parts.membership, parts.journal},
+                      parts.socket.parent_path()),
       client_(parts.io, parts.socket, parts.journal,
               {self_, parts.core.identity().incarnation, parts.core.identity().boot_tag},
               parts.lease_length, callbacks()) {}

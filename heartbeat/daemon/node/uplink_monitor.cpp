@@ -45,7 +45,9 @@ void UplinkMonitor::update(const wire::Preflight* preflight, Instant now) {
     due_ = now + uplink_interval_min;
     std::vector<Observed> all;
     if (preflight != nullptr) all = follow_ports(*preflight);
-    probe(choose_probed(all), now);
+    const Probed probed = choose_probed(all);
+    probe(probed, now);
+    report_unprobed(all.size(), probed);
     listen_on_lost_vlans(all, now);
     follow_paths(all, now);
     std::map<std::string, guests::Uplink> states;
@@ -88,11 +90,21 @@ UplinkMonitor::Probed UplinkMonitor::choose_probed(std::vector<Observed>& all) {
     for (Observed& link : all) {
         if (probed.size() < probed_links_max) probed[wire::digest32(link.label)] = &link;
     }
-    if (!std::exchange(has_too_many_, all.size() > probed_links_max) && has_too_many_)
-        parts_.journal.log(Level::warning,
-                           fmt::format("the guarded VMs use {} VLANs, and only {} are probed",
-                                       all.size(), probed_links_max));
     return probed;
+}
+
+void UplinkMonitor::report_unprobed(std::size_t links, const Probed& probed) {
+    std::string why;
+    if (!probed.empty() && links > probed_links_max)
+        why = fmt::format("the guarded VMs use {} VLANs, and only {} are probed", links,
+                          probed_links_max);
+    for (const auto& [port, socket] : sockets_) {
+        if (socket.error())
+            why = fmt::format("the VLANs on {} are not probed: {}",
+                              parts_.links.table().link(port)->name, socket.error().message());
+    }
+    if (why.empty()) return probing_.succeed();
+    if (probing_.fail(why)) parts_.journal.log(Level::warning, why);
 }
 
 /// Keeps a socket on each working port. Returns the ports that may have missed a probe.
@@ -109,9 +121,7 @@ std::set<netmon::LinkIndex> UplinkMonitor::receive_probes(const Probed& probed, 
         const ClusterState& state = parts_.membership.runner()->agreement().state();
         const std::string& port = parts_.links.table().link(index)->name;
         ProbeSocket& socket = sockets_.try_emplace(index, port, keys.cluster(), self).first->second;
-        if (const std::error_code error = socket.keep_open(now))
-            parts_.journal.log(Level::warning, fmt::format("the VLANs on {} are not probed: {}",
-                                                           port, error.message()));
+        socket.keep_open(now);
         const auto take = [&, &expected = digests](const wire::VlanProbe& one) {
             if (expected.contains(one.link) && one.member != self &&
                 state.member(one.member) != nullptr)

@@ -3,6 +3,7 @@
 // probes of the other nodes.
 #pragma once
 
+#include "heartbeat/base/files/failed_step.hpp"
 #include "heartbeat/core/node/node.hpp"
 #include "heartbeat/daemon/host/journal.hpp"
 #include "heartbeat/daemon/membership/membership.hpp"
@@ -33,7 +34,8 @@ class UplinkMonitor {
         Journal& journal;
     };
 
-    explicit UplinkMonitor(const Parts& parts) : parts_(parts) {}
+    UplinkMonitor(const Parts& parts, const std::filesystem::path& run)
+        : parts_(parts), probing_(run, "inquestd", "cannot probe all VLANs of the guests") {}
 
     /// Call it with each status of the guard, which comes at least once a second. `preflight` is
     /// null while no guard has sent one.
@@ -65,12 +67,14 @@ class UplinkMonitor {
     Probed choose_probed(std::vector<Observed>& all);
     std::set<netmon::LinkIndex> receive_probes(const Probed& probed, Instant now);
     void probe(const Probed& probed, Instant now);
+    void report_unprobed(std::size_t links, const Probed& probed);
     void listen_on_lost_vlans(std::vector<Observed>& all, Instant now);
     std::map<netmon::LinkIndex, guests::Uplink> judge_silent_cards(
         const std::set<netmon::LinkIndex>& used, Instant now);
     void follow_paths(std::vector<Observed>& all, Instant now);
 
     Parts parts_;
+    files::FailedStep probing_;
     guests::Uplinks uplinks_;
     Instant due_{};
     std::set<std::string> had_ports_;  ///< the links that have had an uplink port
@@ -78,7 +82,6 @@ class UplinkMonitor {
     std::map<netmon::LinkIndex, ProbeSocket> sockets_;
     std::map<PortListener::Place, SuspectCard> suspect_cards_;
     std::map<PortListener::Place, SuspectVlan> suspect_vlans_;
-    bool has_too_many_ = false;
 };
 
 }  // namespace inquest::daemon

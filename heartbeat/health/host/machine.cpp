@@ -2,8 +2,10 @@
 
 #include "heartbeat/base/files/failed_step.hpp"
 #include "heartbeat/base/files/reading.hpp"
+#include "heartbeat/base/printable.hpp"
 #include "heartbeat/base/service/instance_lock.hpp"
 #include "heartbeat/base/service/shortage_watch.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
 #include "heartbeat/health/code.hpp"
 
 #include <fmt/format.h>
@@ -126,12 +128,28 @@ void add_process_faults(std::string_view name, const fs::path& process, const st
                    fmt::format("lift the limit with `prlimit --pid {} --as=unlimited`", pid));
 }
 
-void add_failed_step(std::string_view name, const fs::path& run, Faults& faults) {
-    const auto failure = files::failed_step_of(run, name);
-    if (!failure) return;
-    faults.add("step-failed", name, fmt::format("{} {}", name, failure->what),
-               fmt::format("correct the cause; {} tries again by itself", name));
-    faults.all.back().cause = failure->cause;
+/// A program leaves its failures beside its lock.
+void add_failed_steps(const Program& program, const fs::path& run, Faults& faults) {
+    std::vector<std::string> steps, causes;
+    for (const auto& one :
+         files::failed_steps_of((run / program.lock).parent_path(), program.name)) {
+        steps.push_back(mask_controls(one.what));
+        causes.push_back(mask_controls(one.cause));
+    }
+    if (steps.empty()) return;
+    faults.add("step-failed", program.name, fmt::format("{} {}", program.name, listing(steps)),
+               fmt::format("correct the cause; {} tries again by itself", program.name));
+    faults.all.back().cause = join(causes, "; ");
+}
+
+/// inquest-guardd asks corosync (vmguard/proxmox/spare_vote.hpp).
+void add_missing_vote(const fs::path& run, Faults& faults) {
+    for (const files::StepFailure& one : files::failed_steps_of(run, "corosync")) {
+        faults.add("qdevice-no-vote", "", "corosync " + one.what,
+                   "check `pvecm status` and `systemctl status corosync-qdevice`, and "
+                   "corosync-qnetd on the QDevice");
+        faults.all.back().cause = one.cause;
+    }
 }
 
 bool is_marked_running(const fs::path& lock) {
@@ -159,14 +177,19 @@ void add_daemon_faults(const fs::path& run, Faults& faults) {
         running.insert(program);
         add_process_faults(program->name, entry->path(), status, faults);
     }
-    for (const Program* one : running) add_failed_step(one->name, run, faults);
+    for (const Program* one : running) {
+        add_failed_steps(*one, run, faults);
+        if (one->name == "inquest-guardd") add_missing_vote(run, faults);
+    }
     // With `hidepid` an ordinary user sees none of them.
     if (error || proc_text("/proc/1/comm").empty()) return;
     for (const Program* one : missing) {
         if (is_marked_running(run / one->lock))
             faults.add(
                 "daemon-died", one->name, fmt::format("{} has died", one->name),
-                fmt::format("see `journalctl -u {0}`, and run `systemctl start {0}`", one->name));
+                fmt::format("see `journalctl -u {0}`, and run `systemctl start {0}`. If it is not "
+                            "meant to run, `truncate -s 0 {1}` ends this item",
+                            one->name, (run / one->lock).string()));
     }
 }
 

@@ -36,7 +36,7 @@ TEST_SUITE("the forecast as text") {
         reply["advice"] = Json::parse(R"([{"what":"trust the watchdog","nodes":["n3"],
             "fault":"power-and-bmc","seconds_before":null,"seconds_after":172.3}])");
         CHECK(forecast_text(narrow, drawn::vms(reply)) == R"(
-If a node fails, its VMs are started elsewhere after:
+If a node fails, its VMs begin to boot elsewhere after:
 node  VMs  host off  kernel panic  hang  power and BMC gone
 n1    2    1.9 s     14 s          14 s  40 s
 n2    2    1.9 s     14 s          14 s  40 s
@@ -78,7 +78,7 @@ What would help most:
             one["service_faults"] =
                 Json::parse(R"([{"fault":"uplink-lost","seconds":7,"why":"x"}])");
         CHECK(forecast_text(narrow, drawn::vms(reply))
-                  .ends_with("serve nobody:\nuplink lost         n1 and n2: 7.0 s; x\n"));
+                  .ends_with("running node:\nuplink lost         n1 and n2: 7.0 s; x\n"));
     }
 
     TEST_CASE("an older daemon has none, and a damaged one does no harm") {

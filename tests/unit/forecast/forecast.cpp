@@ -119,7 +119,7 @@ TEST_SUITE("forecast") {
         CHECK(after(Fault::panic) == after(Fault::hang));
         CHECK(after(Fault::power_and_bmc) ==
               "40: its BMC has no power, so its lease (30s) and its watchdog (9s) must run out");
-        CHECK(advice() == Words{"power-strip 14", "panic 5"});
+        CHECK(advice() == Words{"power-strip 14"});
         inputs.nodes = {{.member = n1, .announces_panic = true}};
         CHECK(after(Fault::panic) == "5: its BMC switches it off after its panic message");
         CHECK_FALSE(advises("panic"));
@@ -140,8 +140,9 @@ TEST_SUITE("forecast") {
         set_levels({"bmc-n1"});
         CHECK(after(Fault::power_and_bmc) ==
               "never: its BMC has no power, and its watchdog is not trusted");
-        CHECK(advice() ==
-              Words{"power-strip 14", "board-watchdog 76", "trust-watchdog 172", "panic 5"});
+        CHECK(advice() == Words{"power-strip 14", "board-watchdog 76", "trust-watchdog 172"});
+        inputs.has_softdog = true;
+        CHECK_FALSE(advises("trust-watchdog"));
     }
 
     TEST_CASE_FIXTURE(Rack, "a VM that keeps running rules the watchdog out") {
@@ -150,7 +151,7 @@ TEST_SUITE("forecast") {
         state.vms.list[0].settings.on_isolation = OnIsolation::keep_running;
         CHECK(after(Fault::power_and_bmc) ==
               "never: its BMC has no power, and no fencing level relies on its watchdog alone");
-        CHECK(advice() == Words{"power-strip 14", "panic 5"});
+        CHECK(advice() == Words{"power-strip 14"});
     }
 
     TEST_CASE_FIXTURE(Rack, "a shorter lease is advised only with an independent third path") {
@@ -296,9 +297,28 @@ TEST_SUITE("forecast") {
     TEST_CASE_FIXTURE(Rack, "an empty node in maintenance is not fenced") {
         state.vms.list.clear();
         node().maintenance = Maintenance::on;
-        CHECK(after(Fault::hang) ==
-              "never: it runs no VMs, and maintenance mode exempts it from fencing");
+        CHECK(after(Fault::hang) == "0: it is in maintenance mode, and runs no VMs");
         CHECK(advice().empty());
+    }
+
+    TEST_CASE_FIXTURE(Rack, "a node that is not heard is down, also without a condemnation") {
+        inputs.nodes = {{.member = n1, .is_up = false}};
+        CHECK(forecast_of(state, inputs).nodes[0].is_down);
+        CHECK(advice().empty());
+    }
+
+    TEST_CASE_FIXTURE(Rack, "no VM starts while corosync has no spare vote") {
+        inputs.corosync_wait = {CorosyncWait::max, 12s};
+        CHECK(after(Fault::power_off) ==
+              "never: corosync has no quorum without it, so Proxmox VE starts no VM");
+        CHECK(advice() == Words{"qdevice 13"});
+        inputs.nodes = {{.member = n3, .is_up = false}};
+        CHECK(advice() == Words{"votes 13"});
+    }
+
+    TEST_CASE_FIXTURE(Rack, "a witness says what it cannot know") {
+        inputs.is_witness = true;
+        CHECK(after(Fault::hang).ends_with("only a host knows what storage and corosync add"));
     }
 
     TEST_CASE_FIXTURE(Rack, "a repair comes first, and only for faults that leave the device on") {
@@ -327,8 +347,8 @@ TEST_SUITE("forecast") {
         CHECK(advice().empty());
     }
 
-    TEST_CASE_FIXTURE(Rack, "panic messages are promised only where another node sends them") {
-        CHECK(forecast_of(state, inputs).advice.back().what.starts_with("announce panics, if"));
+    TEST_CASE_FIXTURE(Rack, "panic messages are advised only where another node sends them") {
+        CHECK_FALSE(advises("panic"));
         inputs.nodes = {{.member = MemberId(2), .announces_panic = true}};
         CHECK(forecast_of(state, inputs).advice.back().what.ends_with("the firewall here"));
     }
@@ -379,8 +399,8 @@ TEST_SUITE("forecast") {
         CHECK(after(ServiceFault::storage_hangs).starts_with("49: it is fenced after 40s"));
         add_vm("mail", {.on_storage_loss = OnStorageLoss::report});
         CHECK(after(ServiceFault::storage_fails) ==
-              "25: its VMs are powered off after 20s of errors, except mail (`--on-storage-loss "
-              "report`); I/O errors of a shared file count as a hang");
+              "45: its VMs are powered off after 20s of errors, except mail (`--on-storage-loss "
+              "report`); multipath first tries each path, and adds its `no_path_retry`");
         set_levels({"self"});
         CHECK(after(ServiceFault::storage_hangs).starts_with("84: it is fenced after 40s"));
     }

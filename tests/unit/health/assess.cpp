@@ -23,8 +23,12 @@ TEST_CASE("health: a dead node is one item, which counts down and offers no conf
         REQUIRE(codes_of(list.findings) == "node-failed");
         return list.findings[0];
     };
-    CHECK(item_at(11s).impact == "101 (web) is down. It starts by itself in 3 s.");
-    CHECK(item_at(20s).impact == "101 (web) is down. It starts by itself once n3 is fenced.");
+    CHECK(item_at(11s).impact ==
+          "101 (web) is down. It starts by itself in 3 s. If the BMC of n3 does not answer, the "
+          "start comes in 161 s.");
+    CHECK(item_at(20s).impact ==
+          "101 (web) is down. It starts by itself once n3 is fenced. If the BMC of n3 does not "
+          "answer, the start comes in 152 s.");
     CHECK(item_at(153s).impact == "101 (web) is down. It starts by itself in 19 s.");
     CHECK_FALSE(has(api::to_json(item_at(153s)), "confirm-off"));
     view.n3().self_fence_left = 5s;
@@ -265,16 +269,10 @@ TEST_CASE("health: the mute of a node covers neither its VMs nor a lost quorum")
     CHECK(view.after().status_exit == wire::Exit::no_quorum);
 }
 
-TEST_CASE("health: the remedies allow for a migration that fails or is not settled") {
+TEST_CASE("health: the remedies allow for a migration that fails") {
     NodeView view;
     view.vms.vms[0].findings = {{"no-uplink", "n3", "no br0", "it cannot migrate live", true}};
     CHECK(view.after().list.findings.at(0).command == "inquest vm move 101 n1 --restart");
-    view.vms.vms[0].findings.clear();
-    view.vm().state = api::VmState::paused;
-    view.vm().why = "it has migrated in";
-    view.after();
-    CHECK(view.after(1min).list.findings.at(0).remedy.ends_with(
-        "Never resume one that is migrating."));
 }
 
 TEST_CASE("health: a long report keeps its worst finding, and arrives only whole") {

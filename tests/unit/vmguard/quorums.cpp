@@ -1,5 +1,6 @@
 // The guard's count of the votes of corosync and Ceph.
 #include "vmguard/proxmox/corosync_quorum.hpp"
+#include "vmguard/proxmox/spare_vote.hpp"
 #include "vmguard/rules/quorum_census.hpp"
 
 #include <doctest/doctest.h>
@@ -7,6 +8,47 @@
 namespace inquest::vmguard::quorums_test {
 
 using namespace std::chrono_literals;
+
+TEST_CASE("quorums: a pair needs both nodes unless the QDevice votes for each") {
+    struct Row {
+        const char* why;
+        const char* members;
+        bool is_missing_here;
+        bool needs_both;
+    };
+    proxmox::Survey cluster;
+    cluster.online = {"n1", "n2"};
+    cluster.nodes = {{"n1", {}}, {"n2", {}}};
+    cluster.quorum = {{"model", "net"}};
+    for (const Row& row : {
+             Row{"it votes",
+                 "    Nodeid      Votes    Qdevice Name\n"
+                 "         1          1    A,V,NMW 192.0.2.1 (local)\n"
+                 "         2          1    A,V,NMW 192.0.2.2\n"
+                 "         0          1            Qdevice\n",
+                 false, false},
+             Row{"corosync-qnetd is dead",
+                 "         1          1   A,NV,NMW 192.0.2.1 (local)\n"
+                 "         2          1   A,NV,NMW 192.0.2.2\n"
+                 "         0          0            Qdevice (votes 1)\n",
+                 true, true},
+             Row{"corosync-qdevice is stopped on the other node",
+                 "         1          1    A,V,NMW 192.0.2.1 (local)\n"
+                 "         2          1         NR 192.0.2.2\n",
+                 false, true},
+             Row{"it runs nowhere", "         1          1 192.0.2.1 (local)\n", true, true},
+             Row{"corosync does not answer", "", false, false},
+         }) {
+        CAPTURE(row.why);
+        const proxmox::MissingDeviceVotes missing = proxmox::missing_device_votes(row.members);
+        CHECK(missing.here == row.is_missing_here);
+        CHECK(proxmox::needs_every_node(cluster, missing) == row.needs_both);
+    }
+    cluster.quorum.clear();
+    CHECK(proxmox::needs_every_node(cluster, {}));
+    cluster.nodes["n3"] = {};
+    CHECK_MESSAGE(!proxmox::needs_every_node(cluster, {}), "the failover of n3 is under way");
+}
 
 TEST_CASE("quorums: corosync's settings decide whether one of two nodes is enough") {
     struct Row {
