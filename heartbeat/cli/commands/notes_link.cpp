@@ -23,7 +23,8 @@ PVE::Cluster::cfs_lock_file($file, undef, sub {
         $notes =~ s{<a href="\Q$page\E[^<>]*>[^<>]*</a>}{}g;
     } elsif (index($notes, $page) < 0) {
         $notes .= ($notes eq '' ? '' : "\n")
-            . qq{<a href="$page?port=$port" target="_blank">Inquest: health and failovers</a>\n};
+            . qq{<a href="$page?port=$port" target="_blank">Inquest: health and failovers}
+            . qq{ (log in on a node that runs Inquest)</a>\n};
     }
     $options->{description} = $notes;
     PVE::Cluster::cfs_write_file($file, $options) if $notes ne $former;
