@@ -2,6 +2,7 @@
 
 #include "netmon/bonds.hpp"
 
+#include <chrono>
 #include <initializer_list>
 #include <linux/if_ether.h>
 #include <optional>
@@ -36,6 +37,22 @@ bool repeats_tagged_entry(const MacOnLink& entry, const BridgeTables& bridges) {
 }
 
 }  // namespace
+
+SeenAddresses recall_guests(const Table& table, SeenAddresses seen, Instant now,
+                            BridgeTables& bridges) {
+    std::erase_if(seen, [&](const auto& entry) {
+        const auto learnt = bridges.addresses.lower_bound({.mac = entry.first.mac});
+        return (learnt != bridges.addresses.end() && learnt->mac == entry.first.mac) ||
+               table.link(entry.first.link) == nullptr ||
+               now - entry.second > std::chrono::hours(1);
+    });
+    for (const MacOnLink& entry : bridges.addresses) {
+        const Link* const port = table.link(entry.link);
+        if (port != nullptr && leads_to_guests(*port)) seen[entry] = now;
+    }
+    for (const auto& entry : seen) bridges.addresses.insert(entry.first);
+    return seen;
+}
 
 std::set<MacOnLink> announcements(const Table& table, LinkIndex bond, const BridgeTables& bridges) {
     std::vector<const Link*> uplinks;

@@ -4,10 +4,12 @@
 // frame with the guest's address arrives at the new one, and a guest that only answers sends none.
 #pragma once
 
+#include "heartbeat/base/time.hpp"
 #include "netmon/table.hpp"
 
 #include <compare>
 #include <cstdint>
+#include <map>
 #include <set>
 #include <vector>
 
@@ -32,6 +34,15 @@ struct BridgeTables {
     std::set<MacOnLink> addresses{};
     std::vector<Vlans> vlans{};
 };
+
+/// When each address was last in the tables.
+using SeenAddresses = std::map<MacOnLink, Instant>;
+
+/// A bridge forgets a silent guest after minutes, and a switch may do so much later. So this adds
+/// to `bridges` the guests' addresses of the last hour that no bridge has learnt again, if their
+/// ports still exist. Returns `seen` for the next call.
+SeenAddresses recall_guests(const Table& table, SeenAddresses seen, Instant now,
+                            BridgeTables& bridges);
 
 /// Each guest behind the bond, with the link and the tag that its own frames leave with. An address
 /// that a bridge has learnt from outside is never among them, since that would divert its traffic.

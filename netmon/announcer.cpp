@@ -17,6 +17,7 @@
 #include <optional>
 #include <sys/socket.h>
 #include <sys/time.h>
+#include <utility>
 #include <vector>
 
 namespace inquest::netmon {
@@ -106,7 +107,7 @@ Result<void> send_announcements(const std::set<MacOnLink>& guests) {
 
 }  // namespace
 
-Result<void> announce_guests(LinkIndex bond) {
+Result<void> announce_guests(LinkIndex bond, SeenAddresses& seen, Instant now) {
     Table table;
     BridgeTables bridges;
     Result<void> done = dump_family(RTM_GETLINK, AF_UNSPEC, [&](nl_msg& message) {
@@ -120,6 +121,8 @@ Result<void> announce_guests(LinkIndex bond) {
         take_forwarding_entry(*nlmsg_hdr(&message), bridges);
     });
     if (!done) return done;
+    seen = recall_guests(table, std::move(seen), now, bridges);
+    if (bond == no_link) return {};
     return send_announcements(announcements(table, bond, bridges));
 }
 

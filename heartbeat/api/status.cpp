@@ -96,6 +96,7 @@ void describe(Fields& field, QuorumRecovery& recovery) {
     field("survivor", recovery.survivor);
     field("person", recovery.person);
     field("left_out", recovery.left_out);
+    field("wait_ms", recovery.wait);
 }
 
 void describe(Fields& field, LeaseGrant& grant) {
@@ -236,6 +237,7 @@ void describe(Fields& field, Status& status) {
     field("removed_machines", status.removed_machines);
     field("fence_warnings", status.fence_warnings);
     field("token_holds_key", status.token_holds_key);
+    field("key_waits", status.key_waits);
     field("matrix", status.matrix);
     field("vms", status.vms);
     field.if_present("machine_faults", status.machine_faults);

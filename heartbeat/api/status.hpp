@@ -131,6 +131,7 @@ struct QuorumRecovery {
     std::string survivor{};
     std::string person{};
     std::vector<std::string> left_out{};
+    std::optional<Duration> wait{};  ///< from `time` until VMs may start; nothing: it is over
 };
 
 struct LeaseGrant {
@@ -278,6 +279,7 @@ struct Status {  // NOLINT(clang-analyzer-optin.performance.Padding): in the ord
     std::vector<CutOffMachine> removed_machines{};
     std::vector<Warning> fence_warnings{};
     bool token_holds_key = false;
+    bool key_waits = false;  ///< a new key is agreed on, and does not sign yet
     PathMatrix matrix{};
     std::vector<BriefVm> vms{};
     std::optional<std::vector<Warning>> machine_faults{};  ///< only the CLI fills it

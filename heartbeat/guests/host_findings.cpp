@@ -83,8 +83,9 @@ api::Check finding(const domain::BackEnd& back_end, const wire::VmFault& fault,
                           fmt::format("define it here as on the other nodes: {}",
                                       back_end.remedies.define_network));
         case What::idle_network:
-            return cannot(fmt::format("the network {} is not started", about),
-                          fmt::format(fmt::runtime(back_end.remedies.start_network), about));
+            return cannot(
+                fmt::format("the network {} is not started", about),
+                fmt::format(fmt::runtime(back_end.remedies.start_network), shell_name(about)));
         case What::no_link:
             return cannot(fmt::format("this node has no bridge or interface {}", about),
                           "set it up here under the same name as on the other nodes");

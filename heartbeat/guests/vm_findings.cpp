@@ -58,10 +58,11 @@ VmFinding of_remark(const GuardedVm& vm, const std::string& node, const wire::Vm
             return {"stray-edit", node,
                     fmt::format(
                         "its definition on {} has a change that the cluster has not adopted", node),
-                    fmt::format("edit it where it runs; {2} on {1} drops the change, and `inquest "
-                                "vm guard {0}` there adopts it while the VM is stopped",
-                                vm.name, node,
-                                fmt::format(fmt::runtime(remedies_for(vm).drop_edit), vm.name)),
+                    fmt::format(
+                        "edit it where it runs; {2} on {1} drops the change, and `inquest "
+                        "vm guard {0}` there adopts it while the VM is stopped",
+                        shell_name(vm.name), node,
+                        fmt::format(fmt::runtime(remedies_for(vm).drop_edit), shell_name(vm.name))),
                     false};
         case Remark::not_agreed:
             return {"not-agreed", node,

@@ -12,6 +12,9 @@ namespace {
 
 using wire::HostError;
 
+/// A node's guard and its watchdog follow its first heartbeats within this time.
+constexpr Duration startup_time = 20s;
+
 bool is_lost(const api::Peer& peer) {
     return peer.verdict == Verdict::lost || peer.verdict == Verdict::hung ||
            peer.verdict == Verdict::held;
@@ -77,13 +80,19 @@ void check_condemned(const Replies& replies, const api::Peer& peer, Raised& rais
         std::string& cause = raise.all.back().cause;
         cause = "it lost the storage of its VMs" + (cause.empty() ? "" : "; " + cause);
     }
+    if (condemned.receipt.empty() && is_up(peer) && peer.incarnation > condemned.incarnation)
+        raise.all.back().cause =
+            "a new boot or a second machine sends heartbeats under its name, and is not accepted";
     if (condemned.cause == api::CondemnedFor::person)
         raise.all.back().what = condemned.wished_by + " asked to fence " + peer.name;
 }
 
 void check_absent(const Replies& replies, const api::Peer& peer, Raised& raise) {
     const std::string& name = peer.name;
-    const std::string boot = "Boot " + name + ", or run `systemctl start inquestd` there.";
+    const std::string boot = fmt::format(
+        "Boot {0}, or run `systemctl start inquestd` there. If it was reset or reinstalled, run "
+        "`inquest remove {0}`.",
+        name);
     if (peer.verdict == Verdict::left)
         raise.on(name, "node-stopped",
                  {.what = name + " has left", .cause = "it was stopped in order", .remedy = boot});
@@ -234,6 +243,12 @@ void check_room(const api::Room& room, const api::Status& status, Raised& raise)
                  {.what = name + " is shutting down",
                   .cause = room.trouble,
                   .remedy = "Wait until it is back."});
+    else if (peer != nullptr && (!room.ready || (status.armed && !room.enforces)) &&
+             time_since(status, peer->since).value_or(startup_time) < startup_time)
+        raise.on(name, "node-takes-no-vms",
+                 {.what = what,
+                  .cause = room.ready ? "it has no open watchdog" : room.trouble,
+                  .remedy = "Wait a moment, since it may have just come up."});
     else if (!room.ready)
         raise.all.push_back(unready_room(room));
     else if (status.armed && !room.enforces)
@@ -257,6 +272,21 @@ Finding key_in_token(const api::Status& status) {
     return finding;
 }
 
+Finding waiting_key(const api::Status& status) {
+    Finding finding{.what = "the old cluster key still works",
+                    .cause = "not every member has loaded the new key yet",
+                    .remedy = "If this lasts, see `inquest doctor` on each node."};
+    std::vector<std::string> missing;
+    for (const api::Peer& peer : status.peers) {
+        if (peer.standing == api::Standing::joined && !is_up(peer)) missing.push_back(peer.name);
+    }
+    if (missing.empty()) return finding;
+    finding.cause = "the new key waits for " + listing(missing);
+    finding.remedy = fmt::format(
+        "Bring {0} back. If it is lost for good, run `inquest remove {0}`.", missing.front());
+    return finding;
+}
+
 }  // namespace
 
 void check_nodes(const Replies& replies, Raised& raise) {
@@ -276,6 +306,7 @@ void check_nodes(const Replies& replies, Raised& raise) {
                       .remedy = "Run `inquest doctor` on " + report.node + "."});
     }
     if (status.token_holds_key) raise("token-holds-key", key_in_token(status));
+    if (status.key_waits) raise("key-change-waits", waiting_key(status));
     if (status.ledger && status.level < supported_level)
         raise(
             "upgrade-unfinished",

@@ -40,6 +40,15 @@ bool is_bus_up(const api::Paths& paths) {
     });
 }
 
+/// After a start the bus may connect before the first heartbeat counts.
+bool awaits_first_beats(const Replies& replies) {
+    const std::vector<api::Onset>& onsets = replies.findings.onsets;
+    const auto onset = std::ranges::find(onsets, "node:" + replies.status.node, &api::Onset::topic);
+    const auto is_unheard = [](const api::Peer& peer) { return peer.verdict == Verdict::unknown; };
+    return std::ranges::all_of(replies.status.peers, is_unheard) &&
+           (onset == onsets.end() || time_since(replies.status, onset->since) < 10s);
+}
+
 /// Half of the votes renew a lease, though they are no quorum.
 bool is_renewed(const api::LeaseState& lease) {
     const Duration age_max = std::min<Duration>(2s, lease.length / 4);
@@ -75,16 +84,22 @@ Finding lack_of_quorum(const Replies& replies) {
                                          status.votes_together, status.voters, status.votes_needed),
                     .remedy = "Check the network, and boot the nodes that are off.",
                     .impact = quorum_impact(replies)};
+    if (have_others_left(status)) {
+        finding.cause = "the other voters were stopped in order";
+        finding.remedy = "Boot them, unless " + status.node + " is to be shut down too.";
+        return finding;
+    }
     if (status.isolated) {
         finding.what = status.node + " is isolated, and has no quorum";
         finding.cause = "it receives no heartbeats on any path";
         finding.remedy = "Check its links, and boot the nodes that are off.";
-        if (is_bus_up(replies.paths))
+        if (is_bus_up(replies.paths) && !awaits_first_beats(replies))
             finding.remedy += " The bus works, so open the firewall for heartbeats too (UDP 7740).";
     }
     finding.remedy +=
-        " If the other nodes have a quorum, ask one of them. If they are lost for good, see "
-        "`inquest recover-quorum --help`.";
+        " If the other nodes have a quorum, ask one of them; if it no longer lists this node, run "
+        "`inquest reset-node` here. If they are lost for good, see `inquest recover-quorum "
+        "--help`.";
     return finding;
 }
 
@@ -116,8 +131,7 @@ void check_standing(const Replies& replies, Raised& raise) {
         raise.on(self, "no-coordinator",
                  {.what = self + " has no coordinator",
                   .cause = "an election is running, or the ledger's messages do not arrive",
-                  .remedy = "If this lasts, see `inquest doctor` on " + self +
-                            ", and allow UDP port 7741 on all nodes."});
+                  .remedy = "If this lasts, see `inquest doctor` on " + self + "."});
 }
 
 void check_watchdog(const api::Status& status, Raised& raise) {
@@ -161,6 +175,13 @@ void check_watchdog(const api::Status& status, Raised& raise) {
 
 bool is_in_cluster(const api::Status& status) {
     return status.quorate && status.coordinator && has_lease(status) && !status.condemned;
+}
+
+bool have_others_left(const api::Status& status) {
+    const auto has_left = [](const api::Peer& peer) { return peer.verdict == Verdict::left; };
+    return !status.quorate && std::ranges::any_of(status.peers, has_left) &&
+           std::ranges::all_of(
+               status.peers, [&](const api::Peer& peer) { return !peer.votes || has_left(peer); });
 }
 
 void check_own_node(const Replies& replies, Raised& raise) {

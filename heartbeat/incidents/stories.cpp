@@ -1,5 +1,6 @@
 #include "heartbeat/incidents/stories.hpp"
 
+#include "heartbeat/base/shell_word.hpp"
 #include "heartbeat/core/detector/verdict.hpp"
 #include "heartbeat/core/node/transition.hpp"
 #include "heartbeat/incidents/downtime.hpp"
@@ -218,7 +219,8 @@ void StoryReader::expire_failover(const std::string& vm, Wall now) {
     if (outage.from.empty() || now < end) return;
     if (outage.is_down)
         return finish_failover(
-            vm, end, fmt::format("{0} has not started yet: see `inquest explain {0}`", vm));
+            vm, end,
+            fmt::format("{} has not started yet: see `inquest explain {}`", vm, shell_name(vm)));
     finish_failover(vm, end, "");
     outage = {};
 }

@@ -1,6 +1,7 @@
 #include "heartbeat/paths/disk.hpp"
 
 #include "heartbeat/base/assert.hpp"
+#include "heartbeat/base/shell_word.hpp"
 #include "heartbeat/paths/disk_thread.hpp"
 
 #include <fmt/format.h>
@@ -135,7 +136,8 @@ std::string DiskPath::words(DiskTrouble trouble) {
                    ": takes no direct input and output: name a block device, or a file on ext4 "
                    "or xfs";
         case DiskTrouble::not_set_up:
-            return fmt::format("{0}: not set up: run `inquest disk init {0}` on one node", device);
+            return fmt::format("{}: not set up: run `inquest disk init {}` on one node", device,
+                               shell_word(device));
         case DiskTrouble::foreign: return device + ": holds something that is not Inquest's";
         case DiskTrouble::version: return device + ": set up by another version of Inquest";
         case DiskTrouble::damaged: return device + ": its header is damaged";

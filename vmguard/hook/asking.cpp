@@ -49,6 +49,14 @@ std::string asked(const std::string& question) {
     return length <= 0 ? "" : std::string(answer, static_cast<std::size_t>(length));
 }
 
+std::string note_without_cluster(const std::string& unmark) {
+    if (::access("/etc/inquest/cluster.toml", F_OK) == 0) return "";
+    return ". This node is in no cluster, so waiting does not help: start the VM on a member. If "
+           "no "
+           "cluster guards it any more: " +
+           unmark;
+}
+
 int refuse(const char* name, const std::string& why) {
     std::fprintf(stderr, "inquest: %s is guarded and must not start here: %s\n",
                  escape_controls(name).c_str(), escape_controls(why).c_str());

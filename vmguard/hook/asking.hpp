@@ -15,6 +15,10 @@ std::optional<std::string> text_in(const std::string& file);
 /// The guard's answer. Empty: nobody answers.
 std::string asked(const std::string& question);
 
+/// The rest of a refusal on a node that was reset, or has never joined a cluster; otherwise empty.
+/// `unmark` is how a VM is freed from the hook.
+std::string note_without_cluster(const std::string& unmark);
+
 /// Prints the refusal, and returns the exit code.
 int refuse(const char* name, const std::string& why);
 

@@ -51,9 +51,11 @@ int before_libvirt_start(const char* name, const char* operation, const std::str
     const std::string answer = asked(hook_question(operation, xml, listed || is_damaged));
     if (answer == "yes") return 0;
     const bool is_refused = answer.starts_with("no ");
-    const std::string why = is_refused
-                                ? answer.substr(3)
-                                : "inquest-guardd does not answer: systemctl start inquest-guardd";
+    const std::string why =
+        (is_refused ? answer.substr(3)
+                    : "inquest-guardd does not answer: systemctl start inquest-guardd") +
+        note_without_cluster(std::string("virsh metadata DOMAIN ") + mark_uri +
+                             " --config --remove");
     if (is_marked(xml) && !listed && !is_damaged) {
         std::fprintf(stderr,
                      "inquest: %s has the mark of a guarded VM and must not start here: %s\n", name,

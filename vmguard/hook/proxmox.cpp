@@ -97,7 +97,9 @@ int before_start(const std::string& id) {
     request.finish();
     if (why.empty()) return 0;
     if (is_migration) std::fputs(migration_log_lead, stderr);
-    return refuse(id.c_str(), why);
+    const std::string tool = is_container(id) ? "pct" : "qm";
+    return refuse(id.c_str(),
+                  why + note_without_cluster(tool + " set " + id + " --delete hookscript"));
 }
 
 /// The node may be switched off before its guard has looked, so the hook leaves the mark.

@@ -4,6 +4,7 @@
 
 #include <chrono>
 #include <cstddef>
+#include <filesystem>
 #include <future>
 #include <thread>
 #include <utility>
@@ -68,6 +69,15 @@ tl::expected<ReachedPeer, std::string> connect_on_any(const std::string& pattern
     return tl::unexpected(peer_uri(pattern, paths.front().address) + " does not answer");
 }
 
+/// libvirt misses its CA certificate on a host where nobody has chosen a way to migrate.
+bool is_not_set_up(const MigrationRoute& route, const std::string& error) {
+    constexpr const char* authority = "/etc/pki/CA/cacert.pem";
+    std::error_code ignored;
+    return !route.is_managed && route.uri == default_migration_uri &&
+           error.find(authority) != std::string::npos &&
+           !std::filesystem::exists(authority, ignored);
+}
+
 }  // namespace
 
 std::string uri_host(const std::string& address) {
@@ -101,6 +111,9 @@ tl::expected<ReachedPeer, std::string> connect_by_route(const MigrationRoute& ro
     const Instant end = after(read_clocks().now, renewal_patience);
     for (;; std::this_thread::sleep_for(std::chrono::seconds(1))) {
         auto connection = connect_on_any(route.uri, paths, is_cancelled);
+        if (!connection && is_not_set_up(route, connection.error()))
+            return tl::unexpected<std::string>(
+                "live migration is not set up; `inquest setup` offers it");
         if (connection || !route.is_managed || read_clocks().now >= end ||
             (is_cancelled && is_cancelled()))
             return connection;

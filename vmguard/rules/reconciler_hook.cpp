@@ -1,4 +1,5 @@
 // The answers to the hook. A guarded VM starts only by a permit (permit.hpp).
+#include "heartbeat/base/shell_word.hpp"
 #include "vmguard/rules/reconciler.hpp"
 
 #include <optional>
@@ -122,7 +123,8 @@ std::optional<Error> Reconciler::admit_backup(LocalVm& vm, const Clocks& now) {
     vm.backup_asked = now.now;
     const HostContext host = host_context(now);
     if (!desired.is_claimed || vm.is_desired_stale() || vm.is_ending(desired.ownership_index))
-        return Error{"this node must own it for its backup: see `inquest explain " + vm.name + "`"};
+        return Error{"this node must own it for its backup: see `inquest explain " +
+                     shell_name(vm.name) + "`"};
     if (!host.leased || host.condemned || host.shutdown_began)
         return Error{"this node has no lease, or is shutting down"};
     vm.changed = now.now;

@@ -96,9 +96,16 @@ MountedStorage mounted_storage(std::istream& mounts, const std::string& numbers,
         if (mount.device != numbers) continue;
         const std::string name = mount_name(mount.type, mount.source, mount.options);
         if (!mount.type.starts_with("nfs")) return {name};
-        if (found.name.empty() || mount.id == mount_id) found.name = name;
-        if (std::count(found.all_names.begin(), found.all_names.end(), name) == 0)
-            found.all_names.push_back(name);
+        // Releases up to 0.5 cut an export at its last colon. Their disks keep that name.
+        const std::size_t path = mount.source.find(":/");
+        const std::string whole =
+            path == std::string::npos
+                ? name
+                : "nfs:" + option(mount.options, "addr") + mount.source.substr(path);
+        if (found.name.empty() || mount.id == mount_id) found.name = whole;
+        for (const std::string& one : {name, whole}) {
+            if (std::ranges::count(found.all_names, one) == 0) found.all_names.push_back(one);
+        }
     }
     if (found.all_names.size() == 1) found.all_names.clear();
     return found;

@@ -69,6 +69,7 @@ Or<Agreed> agree(const Command& command, const wire::Change& change, const std::
             case Judgement::State::already:
                 return Agreed{Agreed::News::no, std::move(*answer), judged.refusal};
             case Judgement::State::failed:
+                if (judged.refusal == EntryRefusal::no_room) judged.failure = limit_of(change);
                 judged.failure.what = what;
                 return tl::unexpected(wire::ErrorReply{judged.failure, wire::Exit::failed});
             case Judgement::State::overtaken:

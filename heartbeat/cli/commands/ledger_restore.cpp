@@ -13,6 +13,7 @@
 //   6. the checks are shown, as after `init`
 #include "heartbeat/api/status.hpp"
 #include "heartbeat/base/files/kept_copy.hpp"
+#include "heartbeat/base/shell_word.hpp"
 #include "heartbeat/cli/client/becoming_member.hpp"
 #include "heartbeat/cli/client/confirming.hpp"
 #include "heartbeat/cli/client/conversation.hpp"
@@ -250,7 +251,8 @@ wire::Exit run_ledger_restore(const Command& command) {
             not_restored, "this node hears " + *names + ", so the cluster is still running",
             "run `inquest remove " + survivor + "` there, reset this node, and invite it again");
     if (!typed.for_real) {
-        say("Nothing was changed. To do it: inquest ledger restore " + clean(typed.file) +
+        say("Nothing was changed. To do it: inquest ledger restore " +
+            shell_word(clean(typed.file)) +
             (typed.name.empty() ? "" : " --node " + clean(typed.name)) + " --for-real\n");
         return wire::Exit::healthy;
     }

@@ -61,12 +61,14 @@ std::optional<wire::ErrorReply> in_the_way(const Command& command, const std::st
                                            const std::string& what) {
     const std::string vms = owned_by(command, node);
     if (vms.empty()) return std::nullopt;
-    return wire::ErrorReply{
-        {what, "it owns guarded VMs: " + vms,
-         "move each with `inquest vm move VM NODE`, or stop it with `inquest vm "
-         "stop VM`; where " +
-             node + " is lost, see `inquest explain " + node + "` for what proves that it is off"},
-        wire::Exit::failed};
+    const auto status = ask_or_empty<api::Status>(command);
+    const api::Peer* peer = find_peer(status, node);
+    const std::string remedy =
+        peer == nullptr || is_up(*peer)
+            ? "move each with `inquest vm move VM NODE`, or stop it with `inquest vm stop VM`"
+            : node + " is silent, so wait until it is fenced; or switch it off, and only then " +
+                  "run `inquest confirm-off " + node + "`";
+    return wire::ErrorReply{{what, "it owns guarded VMs: " + vms, remedy}, wire::Exit::failed};
 }
 
 std::optional<wire::ErrorReply> unless_switched_off(const std::string& node,

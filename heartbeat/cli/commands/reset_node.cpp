@@ -61,6 +61,14 @@ std::string membership(const Command& command) {
            "first.";
 }
 
+/// To the others a reset looks like a stop of inquestd.
+void note_membership(const Command& command) {
+    const Json here = ask(command.run, {.verb = wire::Verb::ledger}).value_or(Json::object());
+    if (text_of(here, "standing") == "joined" && list_of(here, "members").size() > 1)
+        say("note: the cluster still counts this node; run `inquest remove " +
+            text_of(here, "node") + "` on another member\n");
+}
+
 bool is_meant(const Command& command, const std::string& word) {
     return is_typed(membership(command) + "\nType \"" + word + "\" to remove all of this: ", word);
 }
@@ -177,6 +185,7 @@ wire::Exit run_reset_node(const Command& command) {
     if (has_tls && !switch_managed_tls(command, "off"))
         return refused("this node is not reset", "`inquest-migration off` has failed",
                        "correct that, and run the same command again");
+    note_membership(command);
     Waiting waiting(command.life.timeout);
     if (const auto stopped = stop_daemon(where, waiting); !stopped) return refused(stopped.error());
     remove_detours();

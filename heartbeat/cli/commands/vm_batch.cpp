@@ -96,6 +96,14 @@ class VmBatch {
                   wire::Exit::failed});
             return true;
         }
+        if (vm->state == api::VmState::unknown && command_.verb != Verb::cluster_stop &&
+            !command_.vm.has_timeout) {
+            if (const auto end =
+                    wait_for_person(ask_or_empty<api::Status>(command_), *vm, what())) {
+                fail(*end);
+                return true;
+            }
+        }
         if (vm_blocker(*vm, {goal()})) return false;
         if (command_.json)
             results_.push_back(vm_json(reply, *vm));

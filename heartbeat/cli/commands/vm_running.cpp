@@ -10,6 +10,7 @@
 #include "heartbeat/cli/commands/proxmox_host.hpp"
 #include "heartbeat/cli/commands/vm_mover.hpp"
 #include "heartbeat/cli/commands/vm_steps.hpp"
+#include "heartbeat/cli/text/stop_text.hpp"
 #include "heartbeat/cli/text/vm_text.hpp"
 #include "heartbeat/config/duration.hpp"
 #include "heartbeat/core/cluster/last_node.hpp"
@@ -54,6 +55,10 @@ Or<VmAnswer> await(const Command& command, const api::Vm& before, BlockerOf bloc
         const std::optional<std::string> blocker =
             vm == nullptr ? reply.error().error.what : blocker_of(*vm);
         if (!blocker) return vm_answer(command, *reply, *vm);
+        if (vm != nullptr && vm->state == api::VmState::unknown && !command.vm.has_timeout) {
+            if (const auto end = wait_for_person(ask_or_empty<api::Status>(command), *vm, what))
+                return tl::unexpected(*end);
+        }
         if (vm != nullptr && vm->awaits_order && !command.vm.has_timeout) waiting.renew();
         if (!waiting.goes_on(*blocker))
             return tl::unexpected(

@@ -1,5 +1,6 @@
 #include "heartbeat/cli/import/ha_switch.hpp"
 
+#include "heartbeat/base/shell_word.hpp"
 #include "heartbeat/cli/client/conversation.hpp"
 #include "heartbeat/cli/client/waiting.hpp"
 #include "heartbeat/cli/import/ha_host.hpp"
@@ -181,7 +182,8 @@ class Switch {
         const InquestView inquest = read_inquest(command_).view;
         if (inquest.vm(item.vm) == nullptr || !inquest.vm(item.vm)->is_wanted)
             return as_done(started);
-        item.notes.push_back("it does not run yet; see `inquest explain " + item.vm + "`");
+        item.notes.push_back("it does not run yet; see `inquest explain " + shell_name(item.vm) +
+                             "`");
         return {};
     }
 

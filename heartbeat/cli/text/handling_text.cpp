@@ -1,10 +1,14 @@
 #include "heartbeat/cli/text/handling_text.hpp"
 
+#include "heartbeat/core/cluster/cluster_state.hpp"
 #include "heartbeat/core/cluster/cluster_terms.hpp"
+
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <array>
 #include <optional>
+#include <variant>
 
 namespace inquest::cli {
 namespace {
@@ -49,9 +53,7 @@ wire::ErrorMessage sentence(EntryRefusal refusal) {
         case EntryRefusal::kind_fixed:
             return {"", "a path's name and kind cannot change", "add a new path at the end"};
         case EntryRefusal::no_room:
-            return {"",
-                    "the cluster is full: the limits are 64 nodes, 16 paths, 64 fence devices, and "
-                    "1024 VMs with 16 MiB of XML",
+            return {"", "the cluster has reached a limit",
                     "remove one that is not needed any more"};
         case EntryRefusal::joined_already:
             return {"", "the invitation was used already", "invite the node again"};
@@ -237,6 +239,29 @@ Judgement judge(const Json& handling) {
                           "check `inquest status`, then run the command again"};
     }
     return judged;
+}
+
+wire::ErrorMessage limit_of(const wire::Change& change) {
+    wire::ErrorMessage full = sentence(EntryRefusal::no_room);
+    const auto at_most = [&](std::size_t count, const std::string& things) {
+        full.why = fmt::format("a cluster has at most {} {}", count, things);
+    };
+    if (std::holds_alternative<wire::InviteChange>(change)) at_most(members_max, "nodes");
+    if (std::holds_alternative<wire::PathChange>(change)) at_most(paths_max, "paths");
+    if (std::holds_alternative<wire::FenceDeviceChange>(change))
+        at_most(fence_devices_max, "fence devices");
+    if (std::holds_alternative<wire::VmGuardChange>(change))
+        at_most(guarded_vms_max, fmt::format("guarded VMs, with {} MiB of definitions",
+                                             limits_at(supported_level).definition_bytes >> 20U));
+    if (std::holds_alternative<wire::VmUnguardChange>(change)) {
+        at_most(guarded_vms_max, "unguarded VMs whose definitions wait for a missing node");
+        full.remedy = "bring that node back, or remove it";
+    }
+    if (std::holds_alternative<wire::RemoveChange>(change)) {
+        at_most(members_max, "removed machines that are not proven off");
+        full.remedy = "see `inquest health` for each of them";
+    }
+    return full;
 }
 
 }  // namespace inquest::cli

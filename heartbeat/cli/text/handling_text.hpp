@@ -3,6 +3,7 @@
 
 #include "heartbeat/cli/text/reply.hpp"
 #include "heartbeat/core/cluster/entry_refusal.hpp"
+#include "heartbeat/wire/local/change.hpp"
 #include "heartbeat/wire/local/control.hpp"
 
 #include <cstdint>
@@ -33,5 +34,8 @@ Judgement judge(const Json& handling);
 
 /// Why an entry was refused and what to do, by its word (EntryRefusal); `what` is empty.
 wire::ErrorMessage refusal_of_entry(std::string_view word);
+
+/// The same for `no-room`, with the limit that this change has met.
+wire::ErrorMessage limit_of(const wire::Change& change);
 
 }  // namespace inquest::cli

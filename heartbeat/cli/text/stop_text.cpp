@@ -55,4 +55,17 @@ std::optional<wire::ErrorReply> early_end_of_stop(const api::Status& status,
         wire::Exit::no_quorum};
 }
 
+std::optional<wire::ErrorReply> wait_for_person(const api::Status& status, const api::Vm& vm,
+                                                const std::string& what) {
+    const api::Peer* owner = find_peer(status, vm.owner.value_or(""));
+    if (owner == nullptr || is_up(*owner) || !owner->condemned || owner->self_fence_left ||
+        owner->condemned->is_fencing || !owner->condemned->receipt.empty())
+        return std::nullopt;
+    return wire::ErrorReply{
+        {what, owner->name + " owns " + label(vm) + " and is lost, and nothing has fenced it",
+         "the request stays; boot " + owner->name + ", or see `inquest explain " + owner->name +
+             "` for what frees its VMs"},
+        wire::Exit::failed};
+}
+
 }  // namespace inquest::cli

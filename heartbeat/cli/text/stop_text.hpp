@@ -1,5 +1,5 @@
-// When `cluster stop` has nothing left to wait for, and what it cannot confirm then. Pure: of
-// inquestd's replies.
+// When a command that stops or starts VMs has nothing left to wait for, and what it cannot confirm
+// then. Pure: of inquestd's replies.
 #pragma once
 
 #include "heartbeat/api/status.hpp"
@@ -7,10 +7,15 @@
 #include "heartbeat/wire/local/control.hpp"
 
 #include <optional>
+#include <string>
 
 namespace inquest::cli {
 
 /// What a stop that is not complete leaves uncertain. Nothing while a living host has a guest.
 std::optional<wire::ErrorReply> early_end_of_stop(const api::Status& status, const api::Vms& reply);
+
+/// The refusal for a VM whose owner is lost, if only a person can end the wait for its fencing.
+std::optional<wire::ErrorReply> wait_for_person(const api::Status& status, const api::Vm& vm,
+                                                const std::string& what);
 
 }  // namespace inquest::cli

@@ -4,6 +4,7 @@
 #include "heartbeat/core/cluster/fence_planning.hpp"
 #include "heartbeat/core/cluster/fence_story.hpp"
 #include "heartbeat/core/cluster/power_on_rules.hpp"
+#include "heartbeat/core/cluster/removed_machine_rules.hpp"
 #include "heartbeat/core/cluster/token_rules.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/core/node/lease.hpp"
@@ -212,11 +213,13 @@ std::optional<api::QuorumRecovery> recovered(const ReplyContext& k) {
             left_out.push_back(gone.name);
     }
     const std::chrono::seconds since_1970(last.wall_seconds);
+    const auto wait = wait_after_recovery(state);
     return api::QuorumRecovery{.generation = last.generation,
                                .time = wall_phrase(Wall(since_1970)),
                                .survivor = survivor == nullptr ? "" : survivor->name,
                                .person = last.user,
-                               .left_out = std::move(left_out)};
+                               .left_out = std::move(left_out),
+                               .wait = wait ? with_clock_allowance(*wait) : wait};
 }
 
 std::string membership_error(const ReplyContext& k) {
@@ -290,7 +293,9 @@ api::Status brief_status(const NodeReport& report, const ReplyContext& k) {
             .removed_machines = removed_machines(k),
             .fence_warnings = fence_warnings(k),
             .token_holds_key = k.membership.follows_ledger() &&
-                               token_holds_key(k.membership.runner()->agreement().state())};
+                               token_holds_key(k.membership.runner()->agreement().state()),
+            .key_waits = k.membership.follows_ledger() &&
+                         k.membership.runner()->agreement().state().key_waiting != KeyNumber{}};
 }
 
 }  // namespace

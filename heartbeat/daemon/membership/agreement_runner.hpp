@@ -138,6 +138,7 @@ class AgreementRunner final : private LedgerPort {
     std::optional<std::string> error() const;
     std::vector<bus::LinkState> links() const { return bus_.links(); }
     bus::Counters counters() const { return bus_.counters(); }
+    Instant bus_refused_at() const { return bus_.refused_at(); }
     wire::StateDiskReport disk_of(MemberId member) const { return disk_.disk_of(member); }
     Duration disk_pending_for(Instant now) const { return disk_.pending_for(now); }
     const TimeHistogram& write_times() const { return disk_.write_times(); }

@@ -130,6 +130,10 @@ void BusEndpoint::add_unknown_peer(MemberId stranger, const bus::Lane& lane,
 }
 
 void BusEndpoint::tick(const ledger::Ledger& ledger) {
+    const bus::Counters counted = counters();
+    std::uint64_t refusals = counted.unauthentic;
+    for (const std::uint64_t count : counted.refused) refusals += count;
+    if (std::exchange(refusals_, refusals) != refusals) refused_at_ = read_clocks().now;
     const Instant now = read_clocks().now;
     const bool slows_pings = quick_pings_until_ && now >= *quick_pings_until_;
     if (slows_pings) quick_pings_until_.reset();

@@ -47,6 +47,8 @@ class BusEndpoint final : private bus::Sink {
     bool loads_keys() const { return bus_->loads_keys(); }
     std::vector<bus::LinkState> links() const { return bus_->links(); }
     bus::Counters counters() const { return bus_->counters(); }
+    /// When tick() last found that the bus had refused a datagram or a message.
+    Instant refused_at() const { return refused_at_; }
 
  private:
     void heard(const bus::Message& message) override { on_message_(message); }
@@ -64,6 +66,8 @@ class BusEndpoint final : private bus::Sink {
     std::vector<bus::Peer> peers_;  ///< members first
     agreement::BusPeers bus_peers_;
     LogLimit bus_log_;
+    std::uint64_t refusals_ = 0;
+    Instant refused_at_{};
     std::optional<Instant> quick_pings_until_;
 };
 

@@ -17,6 +17,8 @@ constexpr Duration bond_look_interval = std::chrono::milliseconds(90);
 /// A frame may be lost, and a port whose carrier has just returned may not forward yet.
 constexpr int announcement_rounds = 4;
 constexpr Duration announcement_interval = std::chrono::seconds(1);
+/// Well below the time after which a bridge forgets an address, which is 5 minutes by default.
+constexpr Duration bridge_look_interval = std::chrono::minutes(1);
 
 /// The kernel's ARP monitor chooses the legs of such a bond, and two judges would fight.
 bool has_arp_monitor(const netmon::Link& bond) {
@@ -94,12 +96,15 @@ void BondMender::announce(const netmon::Link& bond, Watched& watched, Instant no
         watched.announce_at = now;
     }
     if (is_pending(watched.announcing, bond, "not all guests were announced") ||
-        watched.announcements_left == 0 || now < watched.announce_at)
+        now < watched.announce_at || (watched.announcements_left == 0 && mode_ != Mode::mend))
         return;
-    --watched.announcements_left;
-    watched.announce_at = now + announcement_interval;
-    watched.announcing =
-        start_kernel_call<void>("bond", [of = bond.index] { return netmon::announce_guests(of); });
+    const netmon::LinkIndex of = watched.announcements_left > 0 ? bond.index : netmon::no_link;
+    if (watched.announcements_left > 0) --watched.announcements_left;
+    watched.announce_at =
+        now + (watched.announcements_left > 0 ? announcement_interval : bridge_look_interval);
+    watched.announcing = start_kernel_call<void>("bond", [of, guests = watched.guests, now] {
+        return netmon::announce_guests(of, *guests, now);
+    });
 }
 
 /// Logs the failure of a call that has ended.

@@ -9,9 +9,11 @@
 #include "heartbeat/daemon/network/kernel_call.hpp"
 #include "heartbeat/daemon/network/links.hpp"
 #include "heartbeat/daemon/network/traffic.hpp"
+#include "netmon/announcements.hpp"
 
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -53,7 +55,9 @@ class BondMender {
         Call changing;
         Call announcing;
         int announcements_left = 0;
-        Instant announce_at{};
+        Instant announce_at{};  ///< or read the bridges, if no announcement is left
+        /// Only the call `announcing` uses it, which may outlive the bond.
+        std::shared_ptr<netmon::SeenAddresses> guests = std::make_shared<netmon::SeenAddresses>();
     };
 
     BondReading read(const netmon::Link& bond, Instant now) const;

@@ -5,6 +5,7 @@
 #include "heartbeat/wire/bus/agreed_keys.hpp"
 #include "heartbeat/wire/bus/key_exchange.hpp"
 
+#include <algorithm>
 #include <variant>
 
 namespace inquest::daemon {
@@ -56,16 +57,15 @@ void Traffic::reconfigure(const config::HostConfig& config, Instant now) {
 }
 
 void Traffic::set_keys(wire::Keyring keyring) {
-    replaced_keys_ = std::exchange(keyring_, std::move(keyring));
+    keyring_ = std::move(keyring);
+    waiting_keys_.reset();
     write_pills();
 }
 
 void Traffic::set_notice_key(const AgreedKey& key) {
     if (std::exchange(notice_key_, key) == key) return;
-    notice_keys_.clear();
+    if (notice_keys_.size() == wire::keys_max) notice_keys_.erase(notice_keys_.begin());
     notice_keys_.push_back(wire::keyring_of({key}, keyring_.cluster()));
-    if (auto replaced = std::exchange(replaced_keys_, std::nullopt))
-        notice_keys_.push_back(std::move(*replaced));
 }
 
 /// An entry that is only appended may never be committed, so it gets no pill.
@@ -84,6 +84,7 @@ void Traffic::write_pills() {
 }
 
 void Traffic::open(Instant now) {
+    heard_at_ = now;
     for (const auto& port : ports_) {
         if (port->is_here()) port->start(now);
     }
@@ -129,8 +130,17 @@ void Traffic::take(std::span<const std::byte> datagram, const Origin& origin, No
         const bool retired =
             decoded->key == wire::Signature::Key::retired && decoded->id != waiting_key_;
         const std::uint64_t accepted = node.beats_heard();
+        const auto refused_before = node.refused();
         node.step(origin.now, BeatHeard{beat_, origin.path, origin.arrived, retired}, out);
-        if (node.beats_heard() != accepted) loss_.count(beat_);
+        if (node.beats_heard() != accepted) {
+            loss_.count(beat_);
+            heard_at_ = origin.now;
+        }
+        for (const BeatRefusal refusal : values_of<BeatRefusal>()) {
+            const auto place = static_cast<std::size_t>(refusal);
+            if (node.refused()[place] != refused_before[place])
+                last_refusals_[word(refusal)] = {origin.now, beat_.sender};
+        }
         return;
     }
     if (decoded.error() == wire::Refusal::magic) {
@@ -143,6 +153,7 @@ void Traffic::take(std::span<const std::byte> datagram, const Origin& origin, No
     if (decoded.error() == wire::Refusal::key || decoded.error() == wire::Refusal::mac)
         on_unknown_key(datagram, origin);
     ++refused_[static_cast<std::size_t>(decoded.error())];
+    last_refusals_[word(decoded.error())] = {.at = origin.now};
 }
 
 bool Traffic::take_size_probe(Port::Datagram datagram, PathId path, Instant arrived) {
@@ -184,14 +195,30 @@ void Traffic::send_removal_notice(const Origin& origin, const wire::Keyring& key
     if (bytes) ports_[origin.path.value]->answer(*bytes, origin.from);
 }
 
+/// This node may have been lost as that key took over, and removed since. The members then know no
+/// other key of it, and need one to send it the notice.
+void Traffic::send_with_waiting_key(const Beat& beat, Instant now) {
+    const std::size_t place = keyring_.place_of(waiting_key_);
+    if (place == keyring_.size() || now - heard_at_ < 5s) return;
+    if (!waiting_keys_ || waiting_keys_->signing() != waiting_key_) {
+        wire::Keyring alone(keyring_.cluster());
+        if (alone.add(waiting_key_, keyring_.key(place)) != wire::Keyring::Added::yes) return;
+        waiting_keys_ = std::move(alone);
+    }
+    const std::size_t length = wire::encode(beat, *waiting_keys_, bytes_);
+    ports_[beat.path.value]->send(std::span(bytes_).first(length), now);
+}
+
 void Traffic::send(const Action& action, Instant now) {
     const auto encoded = [this](const Beat& beat) {
         return std::span(bytes_).first(wire::encode(beat, keyring_, bytes_));
     };
-    if (const auto* own = std::get_if<SendBeat>(&action))
+    if (const auto* own = std::get_if<SendBeat>(&action)) {
+        send_with_waiting_key(own->beat, now);  // first, since a disk keeps only the last beat
         ports_[own->beat.path.value]->send(encoded(own->beat), now);
-    else if (const auto* relay = std::get_if<RelayBeat>(&action))
+    } else if (const auto* relay = std::get_if<RelayBeat>(&action)) {
         ports_[relay->path.value]->relay(encoded(relay->beat), relay->to, now);
+    }
 }
 
 void Traffic::link_changed(const netmon::Change& change, Instant now, Node& node, Actions& out) {

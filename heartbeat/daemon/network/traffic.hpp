@@ -24,6 +24,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -51,8 +52,7 @@ class Traffic {
     /// A removed member that still sends beats gets a notice on the same path.
     void set_removed_lookup(RemovedAt removed_at) { removed_at_ = std::move(removed_at); }
     /// A beat with this key gets such a notice, and counts for nothing else. So does a beat with
-    /// a key that the removal has just replaced: a node that was lost as `key` took over still
-    /// signs with the one before.
+    /// one of the last keys that were set before.
     void set_notice_key(const AgreedKey& key);
     /// Called with the id, path and address of a sender that is not a configured member.
     using OnUnknownSender = std::function<void(MemberId, PathId, const paths::Endpoint&)>;
@@ -109,6 +109,12 @@ class Traffic {
 
     /// Datagrams refused before the core saw them, by reason.
     Port::Counts refused() const;
+    struct LastRefusal {
+        Instant at{};
+        MemberId sender{};  ///< known only of an authentic beat
+    };
+    /// By reason, including those of the core.
+    const std::map<std::string_view, LastRefusal>& last_refusals() const { return last_refusals_; }
     const BeatLoss& loss() const { return loss_; }
     const FullSizeWatch& full_size() const { return full_size_; }
     FullSizeWatch& full_size() { return full_size_; }
@@ -128,6 +134,7 @@ class Traffic {
     void report(std::size_t path, Instant now, Node& node, Actions& out) const;
     void write_pills();
     void take(std::span<const std::byte> datagram, const Origin& origin, Node& node, Actions& out);
+    void send_with_waiting_key(const Beat& beat, Instant now);
     void on_non_member(const Origin& origin, wire::KeyId key);
     void on_unknown_key(Port::Datagram datagram, const Origin& origin);
     void send_removal_notice(const Origin& origin, const wire::Keyring& keys, wire::KeyId key);
@@ -137,18 +144,20 @@ class Traffic {
     OnUnknownSender on_unknown_sender_;
     OnKeyRequest on_key_request_;
     Instant notice_sent_at_{};
+    Instant heard_at_{};  ///< of the last beat that the core has accepted
     std::optional<wire::RemovalNotice> removal_notice_;
     std::optional<wire::PoisonPill> poison_pill_;
     std::vector<wire::PoisonPill> condemned_;  ///< the pills that this node writes
     wire::Keyring keyring_;
-    std::optional<wire::Keyring> replaced_keys_;  ///< by the last `set_keys`
     std::optional<AgreedKey> notice_key_;
     std::vector<wire::Keyring> notice_keys_;
     wire::KeyId waiting_key_;
+    std::optional<wire::Keyring> waiting_keys_;  ///< signs with that key
     std::vector<std::unique_ptr<Port>> ports_;
     Beat beat_;  ///< the reused decoding buffer
     std::array<std::byte, wire::beat_bytes_max> bytes_{};
     std::array<std::uint64_t, wire::refusals> refused_{};
+    std::map<std::string_view, LastRefusal> last_refusals_;
     BeatLoss loss_;
     FullSizeWatch full_size_;
 };

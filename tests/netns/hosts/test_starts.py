@@ -105,6 +105,8 @@ def test_lost_boot_file_is_refused_and_explained(lab: Lab) -> None:
     lab.start("n2")
     await_all(lab, "alive")
     expect("refused: ancient" not in checks(lab, "n1"), "no warning stays once all are heard")
+    lab.stop_daemon("n3")
+    expect("refused: ancient" not in checks(lab, "n1"), "nor does a missing node bring it back")
 
 
 @needs()

@@ -10,7 +10,9 @@ from pathlib import Path
 
 import power
 from agreed import coordinator, key_waits, ledger, member_of, names, refused, voters
-from check import await_all, await_verdict, events, eventually, expect, needs, nobody_lost, status
+from check import (
+    ask, await_all, await_verdict, events, eventually, expect, needs, nobody_lost, status,
+)
 from lab_steps.condemnations import MEMBERS
 from laboratory import Lab, Output
 
@@ -108,8 +110,18 @@ def test_a_node_that_was_lost_as_a_key_took_over_is_told_of_its_removal(lab: Lab
 
     lab.must("n1", "inquest", "remove", "n4")
     lab.must("n1", "inquest", "rekey")
+    for node in ("n1", "n2", "n3"):
+        lab.stop_daemon(node)
+        lab.start(node)
     lab.start("n4")
     eventually(lambda: status(lab, "n4")["removed"], "n4 is told that it was removed")
+
+    def advice() -> list[str]:
+        rows = [check["name"] for check in ask(lab, "n1", "doctor")["checks"]]
+        return [name for name in rows if "refused" in name or "authentic" in name]
+
+    expect(advice(), "doctor names the heartbeats of n4")
+    eventually(lambda: not advice(), "and no longer once they have ended", seen=advice, pause=2)
 
 
 @needs(nodes=4, members="nobody", bound=400.0)

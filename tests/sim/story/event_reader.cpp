@@ -130,7 +130,7 @@ class Arguments {
     void node_device() {
         if (rest_.size() > 2)
             return names_.note("names more than one device", "write a line for each");
-        if (rest_.size() == 2) event_.word = rest_.back();
+        if (rest_.size() == 2) names_.device(rest_.back(), event_.word);
         names_.nodes(rest_.first(1), event_.nodes);
     }
 

@@ -83,6 +83,14 @@ void NameReader::fate(std::string_view word, std::string& out) {
     out = word;
 }
 
+void NameReader::device(std::string_view word, std::string& out) {
+    const Names::List known = names_.devices();
+    if (names_.known() && std::ranges::find(known, word) == known.end())
+        return note("no fence device " + shown(word),
+                    known.empty() ? "give the cluster one" : config::suggestion(word, known));
+    out = word;
+}
+
 NameReader::Parted NameReader::parted(Words words, PathWords paths) const {
     const auto colon = static_cast<std::size_t>(
         std::find(words.begin(), words.end(), std::string_view(":")) - words.begin());

@@ -26,6 +26,7 @@ class NameReader {
     /// The same of paths; all of them are an empty list.
     void paths(Words words, std::vector<PathId>& out, PathWords wanted);
     void fate(std::string_view word, std::string& out);
+    void device(std::string_view word, std::string& out);
 
     struct Parted {
         Words nodes;

@@ -43,6 +43,13 @@ Names::List Names::paths() const {
     return names;
 }
 
+Names::List Names::devices() const {
+    List names;
+    if (!known()) return names;
+    for (const FenceDevice& device : cluster_->devices) names.push_back(device.name);
+    return names;
+}
+
 Names::List Names::fates() const {
     List names;
     if (!known()) return names;

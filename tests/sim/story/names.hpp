@@ -30,6 +30,7 @@ class Names {
 
     List nodes() const;
     List paths() const;
+    List devices() const;
     List fates() const;  ///< each once
 
  private:

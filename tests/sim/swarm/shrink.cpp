@@ -161,10 +161,19 @@ void without_path(std::vector<PathId>& paths, std::size_t place) {
     }
 }
 
+/// A device is named after its node, whose name changes when an earlier node goes.
+bool names_device_behind(const Scenario& scenario, std::size_t place) {
+    return std::ranges::any_of(scenario.events, [&](const Event& event) {
+        return std::ranges::count(scenario.cluster.devices, event.word, &FenceDevice::name) > 0 &&
+               !event.nodes.empty() && event.nodes.front() > place;
+    });
+}
+
 /// Names and ids go by the place, so that the cluster can be written as a bare timeline.
 void Shrinker::drop_nodes() {
     for (std::size_t place = best_.cluster.members.size(); place-- > 0;) {
         if (best_.cluster.members.size() <= (best_.ceph ? 3U : 2U) || runs_ <= 0) return;
+        if (names_device_behind(best_, place)) continue;
         Scenario smaller = best_;
         auto& members = smaller.cluster.members;
         for (std::size_t i = members.size() - 1; i > place; --i) {

@@ -79,6 +79,12 @@ TEST_SUITE("cli life") {
         }
     }
 
+    TEST_CASE("a full cluster names the limit that the change has met") {
+        CHECK(limit_of(wire::InviteChange{}).why == "a cluster has at most 64 nodes");
+        CHECK(limit_of(wire::VmGuardChange{}).why ==
+              "a cluster has at most 1024 guarded VMs, with 16 MiB of definitions");
+    }
+
     TEST_CASE("a wait ends, and says what it waited for") {
         const wire::ErrorReply ended = too_late({"n4 is not invited", "n2", "see"},
                                                 std::chrono::seconds(30), wire::Exit::no_quorum);

@@ -33,6 +33,20 @@ struct Stop {
 
 }  // namespace
 
+TEST_CASE("vm stop: it waits for the fencing of a lost owner, unless that needs a person") {
+    Stop stop;
+    api::Peer& owner = stop.status.peers.back();
+    const auto end = [&] { return wait_for_person(stop.status, stop.reply.vms.back(), "no"); };
+    CHECK_FALSE(end());
+    owner.condemned = api::CondemnedState{.is_fencing = true};
+    CHECK_FALSE(end());
+    owner.condemned = api::CondemnedState{};
+    CHECK(end().value_or(wire::ErrorReply{}).error.why ==
+          "n3 owns db and is lost, and nothing has fenced it");
+    owner.self_fence_left = Duration::zero();
+    CHECK_FALSE(end());
+}
+
 TEST_CASE("cluster stop: it names the VMs of a silent host, and does not wait for them") {
     const Stop stop;
     CHECK(stop.end().exit == wire::Exit::degraded);

@@ -45,6 +45,7 @@ const std::map<std::string_view, void (*)(V&)> faults{
     {"config-differs", [](V& v) { v.n3().config_differs = true; }},
     {"upgrade-unfinished", [](V& v) { v.status.level = 3; }},
     {"token-holds-key", [](V& v) { v.status.token_holds_key = true; }},
+    {"key-change-waits", [](V& v) { v.status.key_waits = true; }},
     {"node-removed", [](V& v) { v.status.removed = true; v.status.coordinator.reset();
                                 v.status.trouble = "n2 removed it"; }},
     {"no-quorum", [](V& v) { v.status.quorate = false; }},
@@ -171,6 +172,24 @@ TEST_CASE("catalogue: each code gives one message after its delay, and advice gi
             CHECK(has(message.body, item.remedy));
         }
     }
+}
+
+TEST_CASE("catalogue: a key change names the missing node, which may also have been reset") {
+    NodeView view;
+    faults.at("key-change-waits")(view);
+    faults.at("node-stopped")(view);
+    view.after();
+    const std::string list = api::to_json(view.after(1min).list);
+    CHECK(has(list, "the new key waits for n3"));
+    CHECK(has(list, "If it was reset or reinstalled, run `inquest remove n3`."));
+}
+
+TEST_CASE("catalogue: a machine that is heard under the name of a failed node is named") {
+    NodeView view;
+    faults.at("node-failed")(view);
+    view.n3().verdict = Verdict::alive;
+    view.n3().incarnation = 2;
+    CHECK(has(api::to_json(view.after().list), "a second machine sends heartbeats under its name"));
 }
 
 TEST_CASE("catalogue: a path over a broken bond is no second item") {

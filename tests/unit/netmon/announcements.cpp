@@ -59,6 +59,33 @@ TEST_SUITE("netmon.announcements") {
         }
     }
 
+    TEST_CASE(
+        "a guest that the bridge has forgotten is announced for an hour, unless it has left") {
+        using namespace std::chrono_literals;
+        struct Row {
+            const char* why;
+            Duration later;
+            Index port;
+            std::set<MacOnLink> known;
+            std::set<MacOnLink> sent;
+        };
+        const Row rows[] = {
+            {"it is silent", 60min, tap, {}, {on(bond0, 0)}},
+            {"the switches have forgotten it too", 61min, tap, {}, {}},
+            {"its address has moved to another host", 1min, tap, {on(bond0, 0)}, {}},
+            {"it was never a guest", 1min, card, {}, {}},
+        };
+        for (const Row& row : rows) {
+            CAPTURE(row.why);
+            BridgeTables before{{on(row.port, 0)}}, bridges{row.known};
+            const SeenAddresses seen = recall_guests(host(), {}, Instant{}, before);
+            recall_guests(host(), seen, Instant{} + row.later, bridges);
+            CHECK((announcements(host(), LinkIndex(bond0), bridges) == row.sent));
+        }
+        BridgeTables empty;
+        CHECK(recall_guests(Table(), {{on(tap, 0), Instant{}}}, Instant{}, empty).empty());
+    }
+
     TEST_CASE("the frame is a broadcast from the guest's address") {
         // clang-format off
         std::vector<std::uint8_t> expected{

@@ -23,6 +23,8 @@ TEST_SUITE("sim.timeline") {
              "cut: no node or path n9: use one of: n1, n2, n3, lan-a, lan-b, ib"},
             {"5s loss n1 -> n2 lan-c 20", "loss: no path lan-c: did you mean `lan-a`?"},
             {"5s switch-off sw-c", "switch-off: no fate sw-c: did you mean `sw-a`?"},
+            {"5s fence-fails n1 bmc-n1",
+             "fence-fails: no fence device bmc-n1: give the cluster one"},
             {"5s switch-off sw-a sw-b",
              "switch-off: names more than one switch: write a line for each"},
             {"5s paus n1 3s", "paus: is no verb: did you mean `pause`?"},

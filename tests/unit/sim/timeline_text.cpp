@@ -118,7 +118,7 @@ class Drawing {
                 [[fallthrough]];
             case Shape::node_device:
                 event.nodes = {random_.next() % cluster_.members.size()};
-                if (chance(2)) event.word = "bmc-n1";
+                if (chance(2) && !cluster_.devices.empty()) event.word = cluster_.devices[0].name;
                 break;
             case Shape::fate_defect: event.defect = defect(); [[fallthrough]];
             case Shape::fate:

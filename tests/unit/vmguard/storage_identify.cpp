@@ -1,3 +1,4 @@
+#include "heartbeat/core/settings/digest.hpp"
 #include "tests/unit/vmguard/tree.hpp"
 #include "vmguard/storage/block_device.hpp"
 #include "vmguard/storage/identify.hpp"
@@ -118,6 +119,18 @@ TEST_CASE("identities: two mounts of one NFS file system keep their own names") 
     CHECK(found(47).name == names[1]);
     CHECK(found(0).name == names[0]);
     CHECK(found(43).all_names == names);
+}
+
+TEST_CASE("identities: an export with a colon has its whole name, and matches the stored one") {
+    std::istringstream mounts(
+        "40 20 0:51 / /vms rw - nfs4 [2001:db8::9]:/a:b rw,addr=2001:db8::9\n");
+    const auto found = mounted_storage(mounts, "0:51", 40);
+    CHECK(found.name == "nfs:2001:db8::9:/a:b");
+    const domain::Identity disk{domain::Identity::Kind::shared, found.name + "#7", found.name,
+                                found.all_names};
+    const std::string stored = "nfs:2001:db8::9:b";
+    CHECK(disk.named_after(found.all_names.front()).storage == stored);
+    CHECK(disk.matches(digest_of(stored + "#7")));
 }
 
 TEST_CASE("identities: a volume leads to the file or image behind it") {

@@ -1,6 +1,7 @@
 #include "heartbeat/cli/import/plan/ha_plan.hpp"
 
 #include "heartbeat/base/numbers.hpp"
+#include "heartbeat/base/shell_word.hpp"
 #include "heartbeat/cli/import/plan/ha_options.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
 #include "vmguard/proxmox/config/assessment.hpp"
@@ -141,7 +142,8 @@ std::string guarded_obstacle(const InquestView& inquest, const Item& item) {
                            vm.owner == lower_case(item.node)
                      : vm.state == api::VmState::stopped;
     if (!is_settled)
-        return "its state is " + vm.state.text() + "; see `inquest explain " + item.vm + "`";
+        return "its state is " + vm.state.text() + "; see `inquest explain " + shell_name(item.vm) +
+               "`";
     return host_obstacle(inquest, item.node);
 }
 
