@@ -1,6 +1,7 @@
 #include "heartbeat/fencing/power_history.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace inquest::fencing {
 
@@ -15,6 +16,9 @@ void PowerHistory::update_from(const ClusterState& state, Instant now) {
         if (is_off && !known.is_powered_off) known.agreed.off = now;
         known.incarnation = member.incarnation;
         known.is_powered_off = is_off;
+        // An "off" from before the end of an unfencing tells of the cut that has been lifted.
+        for (const OpenUnfencing& open : std::exchange(known.unfencings, member.unfencings))
+            known.devices[open.device].on = now;
         std::erase_if(known.devices,
                       [&](const auto& one) { return state.device(one.first) == nullptr; });
     }

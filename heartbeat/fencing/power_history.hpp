@@ -1,5 +1,5 @@
 // Tells whether the power state in a probe's result still holds. Only for display: a result can be
-// many minutes old, and its node may have been fenced or booted since.
+// many minutes old, and its node may have been fenced, booted or unfenced since.
 #pragma once
 
 #include "heartbeat/core/cluster/cluster_state.hpp"
@@ -7,6 +7,7 @@
 
 #include <map>
 #include <string>
+#include <vector>
 
 namespace inquest::fencing {
 
@@ -30,6 +31,7 @@ class PowerHistory {
         bool is_powered_off = false;
         Evidence agreed{};
         std::map<std::string, Evidence> devices{};
+        std::vector<OpenUnfencing> unfencings{};
     };
 
     std::map<MemberId, Target> targets_;

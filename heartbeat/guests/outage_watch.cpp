@@ -2,6 +2,7 @@
 
 #include "heartbeat/base/shell_word.hpp"
 #include "heartbeat/core/cluster/fence_planning.hpp"
+#include "heartbeat/core/cluster/service_options.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
 #include "heartbeat/guests/shutdown_time.hpp"
@@ -13,6 +14,9 @@
 
 namespace inquest::guests {
 namespace {
+
+/// A look at the start order plans all VMs.
+constexpr Duration order_look_interval = std::chrono::seconds(15);
 
 /// Uses the self-fencing terms that the member has committed, or else the cluster's settings.
 Duration own_reset_time(const ClusterState& state, const AgreedMember& member) {
@@ -40,6 +44,17 @@ Duration fencing_time(const ClusterState& state, const AgreedMember& member) {
 
 bool is_running(const wire::VmStatus* seen) {
     return seen != nullptr && seen->state == wire::VmState::running;
+}
+
+/// The longest wait for other VMs that the administrator has asked for.
+Duration order_wait_max(const ClusterState& state, const GuardedVm& vm) {
+    const ServiceOptions options = service_options(vm.settings);
+    if (!options.after.empty()) return options.after_timeout;
+    Duration all{};
+    for (const GuardedVm& other : state.vms.list) {
+        if (&other != &vm) all += std::chrono::seconds(other.startup.up_seconds);
+    }
+    return all;
 }
 
 std::string owner_name(const ClusterState& state, const GuardedVm& vm) {
@@ -101,7 +116,14 @@ std::vector<OutageWatch::Change> OutageWatch::update_from(const ClusterState& st
     const Duration bound = outage_bound(state);
     std::vector<Change> changes;
     std::map<VmUuid, Outage> lasting;
-    std::optional<VmOverview> overview;  // only for a new report, because it plans all VMs
+    std::optional<VmOverview> overview;  // made on demand, because it plans all VMs
+    const auto planned = [&]() -> const VmOverview& {
+        if (!overview) overview.emplace(overview_of(state, view, hosts, now, wall_seconds));
+        overview->is_in_quorum = is_in_quorum;
+        return *overview;
+    };
+    const bool looks = now >= order_look_due_;
+    if (looks) order_look_due_ = now + order_look_interval;
     for (const GuardedVm& vm : state.vms.list) {
         if (is_up(state, view, vm, now) || vm.target_role != TargetRole::running) continue;
         auto known = outages_.extract(vm.uuid);
@@ -110,12 +132,15 @@ std::vector<OutageWatch::Change> OutageWatch::update_from(const ClusterState& st
         const bool is_given_up = is_in_quorum && !is_owned(state, vm) && has_given_up(vm);
         const bool gives_up = is_given_up && !outage.is_given_up;
         if (is_in_quorum) outage.is_given_up = is_given_up;
-        if (!gives_up && (outage.is_reported || now - outage.since <= bound)) continue;
+        if (looks && !outage.is_reported && !is_owned(state, vm)) {
+            const Duration wait = order_wait_max(state, vm);
+            if (wait > outage.order_wait && awaits_order(planned(), vm)) outage.order_wait = wait;
+        }
+        if (!gives_up && (outage.is_reported || now - outage.since <= bound + outage.order_wait))
+            continue;
         outage.is_reported = true;
-        if (!overview) overview.emplace(overview_of(state, view, hosts, now, wall_seconds));
-        overview->is_in_quorum = is_in_quorum;
         changes.push_back({Change::Kind::down, vm.uuid, vm.name, owner_name(state, vm),
-                           outage.since, outage_text(*overview, vm, now - outage.since)});
+                           outage.since, outage_text(planned(), vm, now - outage.since)});
     }
     for (const auto& [uuid, ended] : outages_) {
         if (!ended.is_reported) continue;
@@ -132,6 +157,14 @@ std::vector<OutageWatch::Change> OutageWatch::update_from(const ClusterState& st
     std::erase_if(stopping_since_,
                   [&](const auto& known) { return state.vms.vm(known.first) == nullptr; });
     return changes;
+}
+
+std::set<VmUuid> OutageWatch::in_start_order() const {
+    std::set<VmUuid> waiting;
+    for (const auto& [uuid, outage] : outages_) {
+        if (!outage.is_reported && outage.order_wait > Duration::zero()) waiting.insert(uuid);
+    }
+    return waiting;
 }
 
 std::optional<Instant> OutageWatch::overdue_since(const VmUuid& uuid) const {

@@ -2,7 +2,8 @@
 //
 // A VM counts as down while no node reports it as running: also while it is paused, asleep, saved,
 // stuck in its start or unknown. Each node measures that by its own clock, from its own start at
-// the earliest. A VM that has used up its restarts is reported at once.
+// the earliest. A VM that has used up its restarts is reported at once. One that has waited for
+// its turn in the start order gets that wait on top.
 #pragma once
 
 #include "heartbeat/base/time.hpp"
@@ -14,6 +15,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -47,6 +49,8 @@ class OutageWatch {
 
     /// When its outage began, if update_from() has reported it and it still lasts.
     std::optional<Instant> overdue_since(const VmUuid& uuid) const;
+    /// The VMs that wait for others, and not yet for longer than the administrator has asked.
+    std::set<VmUuid> in_start_order() const;
 
  private:
     struct Outage {
@@ -54,11 +58,13 @@ class OutageWatch {
         Instant since{};
         bool is_reported = false;
         bool is_given_up = false;
+        Duration order_wait{};
     };
     bool is_up(const ClusterState& state, const VmView& view, const GuardedVm& vm, Instant now);
 
     std::map<VmUuid, Outage> outages_;
     std::map<VmUuid, Instant> stopping_since_;
+    Instant order_look_due_{};
 };
 
 }  // namespace inquest::guests

@@ -285,6 +285,12 @@ VmSummary summary_of(const VmOverview& overview, const GuardedVm& vm) {
     return summary;
 }
 
+bool awaits_order(const VmOverview& overview, const GuardedVm& vm) {
+    return std::ranges::any_of(overview.waiting, [&](const placement::WaitingVm& one) {
+        return one.vm == vm.uuid && one.blocker == placement::VmBlocker::awaits_order;
+    });
+}
+
 std::string obstacle_text(const VmOverview& overview, const GuardedVm& vm,
                           const AgreedMember& member, const placement::Obstacle& obstacle) {
     using Kind = placement::Obstacle::Kind;

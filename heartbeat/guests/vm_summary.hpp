@@ -51,6 +51,9 @@ struct VmSummary {
 
 VmSummary summary_of(const VmOverview& overview, const GuardedVm& vm);
 
+/// Its start waits for other VMs, by `--after` or by the platform's order.
+bool awaits_order(const VmOverview& overview, const GuardedVm& vm);
+
 /// As placement::describe(), with the node's own words where it is not ready.
 std::string obstacle_text(const VmOverview& overview, const GuardedVm& vm,
                           const AgreedMember& member, const placement::Obstacle& obstacle);

@@ -7,6 +7,7 @@
 #include "heartbeat/health/checks.hpp"
 #include "heartbeat/health/code.hpp"
 
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -55,6 +56,15 @@ inline constexpr const char* votes_remedy =
     "Add a node or a witness with `inquest setup`, until three vote.";
 /// `storage` is empty if it has no name.
 std::string cover_remedy(const std::string& storage);
+
+/// Nothing if either time is not known.
+std::optional<Duration> time_since(const api::Status& status, const std::string& then);
+
+/// "in 19 s", or "in a moment".
+std::string countdown(Duration wait);
+
+/// This node has lost its quorum only because the other voters were stopped in order.
+bool have_others_left(const api::Status& status);
 
 /// Null if the forecast lacks it.
 const api::Outage* forecast_of(const api::Vms& vms, const std::string& node,

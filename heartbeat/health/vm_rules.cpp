@@ -6,17 +6,27 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <optional>
 
 namespace inquest::health {
 namespace {
 
 using api::VmState;
 
+/// Some reasons of inquestd follow the VM's name, and so lack a subject.
+std::string cause_of(const api::BriefVm& vm) {
+    if (vm.why.empty())
+        return vm.state == VmState::starting ? "it does not run yet" : "the cause is not known";
+    const bool is_predicate =
+        vm.why.starts_with("waits ") || vm.why.starts_with("has ") || vm.why.starts_with("is ");
+    return (is_predicate ? "it " : "") + vm.why;
+}
+
 Finding of_vm(const api::BriefVm& vm, const std::string& predicate) {
     return {.subject = vm.name,
             .node = vm.owner.value_or(""),
             .what = label(vm) + " " + predicate,
-            .cause = vm.why.empty() ? "its node reports no cause" : vm.why,
+            .cause = cause_of(vm),
             .remedy = "See `inquest explain " + shell_name(vm.name) + "`.",
             .vms = {vm.name}};
 }
@@ -29,8 +39,7 @@ std::string resume_remedy(const api::BriefVm& vm) {
             ? fmt::format("`qm resume {0}` on {1}, or `pct resume {0}` for a container", vm.name,
                           node)
             : fmt::format("`virsh resume {}` on {}", shell_name(vm.name), node);
-    // A copy whose migration is not settled may be older than its disks.
-    return "If a person paused it, run " + resume + ". Never resume one that is migrating.";
+    return "If it should run, run " + resume + ".";
 }
 
 /// Leaves the finding as it is if no other sound node can take the VM.
@@ -90,18 +99,49 @@ bool has_failed_on(const std::string& node, const api::Vms& all, const api::Brie
             vm.state == VmState::unknown);
 }
 
-void check_state(const api::Vms& all, const api::BriefVm& vm, Raised& raise) {
+/// Nothing unless the VM waits for the leases from before `recover-quorum` to end.
+std::optional<Duration> wait_for_old_leases(const api::Status& status, const api::BriefVm& vm) {
+    if (vm.state != VmState::waiting || vm.owner || !status.recovered || !status.recovered->wait)
+        return std::nullopt;
+    const Duration passed = time_since(status, status.recovered->time).value_or(0s);
+    return std::max<Duration>(*status.recovered->wait - passed, 0s);
+}
+
+Finding finding_of_state(const Replies& replies, const api::BriefVm& vm) {
+    const api::Vm* full = find_vm(replies.vms, vm.name);
     Finding finding = of_vm(vm, vm.state == VmState::unknown ? "is not known to run" : "is down");
     if (vm.state == VmState::failed) {
-        finding.cause += last_failure(find_vm(all, vm.name));
+        finding.cause += last_failure(full);
         finding.command = "inquest vm start " + shell_name(vm.name);
         finding.remedy = "Correct the cause, then run `" + finding.command + "`.";
     } else if (vm.state == VmState::paused) {
         finding.what = label(vm) + (vm.down ? " is down" : " is paused");
-        finding.remedy = is_saved(find_vm(all, vm.name))
-                             ? "`inquest vm start " + shell_name(vm.name) + "` restores it."
-                             : resume_remedy(vm);
+        // Any other paused guest may be a copy that is older than its disks.
+        if (vm.why == "it was paused by hand")
+            finding.remedy = resume_remedy(vm);
+        else if (is_saved(full))
+            finding.remedy = "`inquest vm start " + shell_name(vm.name) + "` restores it.";
+    } else if (const auto wait = wait_for_old_leases(replies.status, vm)) {
+        finding.cause = "a lease from before the recovery may still run";
+        finding.remedy = "Nothing to do: that wait ends by itself " + countdown(*wait) + ".";
+        finding.wait = wait;
+        finding.severity = Severity::critical;
+    } else if (vm.state == VmState::vetoed && full != nullptr &&
+               full->reason == wire::VmReason::disk_locked) {
+        finding.remedy =
+            "If its last node has failed, the file server may still hold that node's lock. The VM "
+            "starts by itself once the lock is gone. " +
+            finding.remedy;
+    } else if (vm.state == VmState::unknown && !vm.down && have_others_left(replies.status)) {
+        finding.severity = Severity::advice;
     }
+    return finding;
+}
+
+void check_state(const Replies& replies, const api::BriefVm& vm, Raised& raise) {
+    const api::Vms& all = replies.vms;
+    const api::Vm* full = find_vm(all, vm.name);
+    const Finding finding = finding_of_state(replies, vm);
     // A container is `stopping` throughout a backup in stop mode.
     if (vm.down && vm.state == VmState::stopping)
         raise("vm-stopping", finding);
@@ -113,6 +153,8 @@ void check_state(const api::Vms& all, const api::BriefVm& vm, Raised& raise) {
         raise("vm-paused", finding);
     else if (vm.state == VmState::starting)
         raise("vm-starting", of_vm(vm, "is starting")).wait = Duration::zero();
+    else if (vm.state == VmState::waiting && full != nullptr && full->awaits_order)
+        raise("vm-starting", of_vm(vm, "waits for its turn to start")).wait = Duration::zero();
     else if (vm.state == VmState::waiting || vm.state == VmState::vetoed)
         raise("vm-waiting", finding);
     else if (vm.state != VmState::running && vm.state != VmState::stopped &&
@@ -190,7 +232,7 @@ std::string vm_listing(const api::Status& status, const std::vector<std::string>
 
 void check_vms(const Replies& replies, Raised& raise) {
     check_cluster_stop(replies.status, raise);
-    for (const api::BriefVm& vm : replies.status.vms) check_state(replies.vms, vm, raise);
+    for (const api::BriefVm& vm : replies.status.vms) check_state(replies, vm, raise);
     for (const api::Vm& vm : replies.vms.vms) check_findings(replies.vms, vm, raise);
 }
 

@@ -57,6 +57,13 @@ std::string section(const char* title, const Lines& items) {
     return text.empty() ? "" : fmt::format("{}\n{}\n", title, text);
 }
 
+bool is_power_cut(const Tracked& one) { return one.problem.key == power_cut_key; }
+
+bool is_power_cut(const News& news) {
+    const auto is_it = [](const Tracked& one) { return is_power_cut(one); };
+    return std::ranges::any_of(news.begun, is_it) || std::ranges::any_of(news.ended, is_it);
+}
+
 class Story {
  public:
     Story(const News& news, const std::vector<incidents::Event>& events, const Observation& seen)
@@ -67,8 +74,9 @@ class Story {
             }
         }
         for (const Downtime& one : incidents::downtimes_of(events)) {
-            if (names_.contains(one.vm) ||
-                (names_.contains(one.node) && !incidents::is_planned(one.cause)))
+            // A VM without a node was down before this node began to measure.
+            const bool has_node_failed = !one.node.empty() && names_.contains(one.node);
+            if (names_.contains(one.vm) || (has_node_failed && !incidents::is_planned(one.cause)))
                 downtimes_.push_back(one);
         }
         for (const Downtime& one : downtimes_) names_.insert(one.vm);
@@ -87,8 +95,9 @@ class Story {
                 if (!problem.is_notable && has_downtime(problem.vm)) continue;
                 if (one.end && problem.over.empty()) continue;
                 if (!problem.is_failure && one.end && !news_.begun.empty()) continue;
-                (problem.is_failure ? failures : warnings)
-                    .push_back(one.end ? problem.over : problem.what);
+                Lines& some = problem.is_failure ? failures : warnings;
+                some.insert(is_power_cut(one) ? some.begin() : some.end(),
+                            one.end ? problem.over : problem.what);
             }
         }
         Lines parts = has_failure() ? failures : warnings;
@@ -125,7 +134,8 @@ class Story {
                 const Problem& problem = one.problem;
                 Wall begin = one.begin;
                 for (const Downtime& down : downtimes_) {
-                    if (down.vm == problem.vm || (problem.is_failure && down.node == problem.node))
+                    const bool is_on_node = !problem.node.empty() && down.node == problem.node;
+                    if (down.vm == problem.vm || (problem.is_failure && is_on_node))
                         begin = std::min(begin, down.begin);
                 }
                 std::string line = time_text(begin) + " " + problem.what +
@@ -146,11 +156,15 @@ class Story {
 
     Lines actions() const {
         Lines lines;
+        std::set<std::string> results;  // a device may report again, in a later level or attempt
         for (const incidents::Event& event : events_) {
             const auto has_failed = [&](std::string_view key) {
                 const std::string name = fact_of(event, key);
                 return !name.empty() && names_.contains(name);
             };
+            const EntryFact entry = accepted_entry(event);
+            if (entry == EntryFact::condemned) results.clear();
+            if (entry == EntryFact::fence_result && !results.insert(event.reason).second) continue;
             if (tells_of_recovery(event) && (has_failed("node") || has_failed("vm")))
                 lines.push_back(time_text(event.time) + " " + plain(event) + ".");
             const auto down = incidents::downtime_in(event);
@@ -229,8 +243,8 @@ Wall story_begin(const News& news) {
             if (one.problem.is_failure) begin = std::min(begin, one.begin);
         }
     }
-    // The status shows a failure a few seconds after its first event.
-    return begin - std::chrono::seconds(5);
+    // The status shows a failure a few seconds after its first event, and a power cut later still.
+    return begin - std::chrono::seconds(is_power_cut(news) ? 30 : 5);
 }
 
 Message compose(News news, const Observation& seen, const std::vector<incidents::Event>& events) {
@@ -254,10 +268,15 @@ Message compose(News news, const Observation& seen, const std::vector<incidents:
     const bool was_away = std::ranges::any_of(
         news.ended, [&](const Tracked& one) { return one.problem.key == node_key(seen.node); });
     Lines costs = story.costs();
-    if (!seen.has_quorum || was_away)
+    // The lack of a record proves nothing, so the message says only what holds now.
+    if (costs.empty() && story.has_failure() && seen.has_quorum && !seen.labels.empty())
+        costs.push_back(fmt::format("Guarded VMs that run now: {} of {}.", seen.owners.size(),
+                                    seen.labels.size()));
+    if (is_power_cut(news) && !seen.labels.empty())
+        costs.insert(costs.begin(),
+                     "The VMs went down with their nodes; `inquest report` says for how long.");
+    else if (!seen.has_quorum || was_away)
         costs.push_back(seen.node + " cannot tell which VMs ran while it was out of the cluster.");
-    else if (costs.empty() && story.has_failure())
-        costs.emplace_back("No downtime of a guarded VM is recorded.");
     const std::string subject =
         fmt::format("[{}] {}{}", seen.cluster, is_over ? "Resolved: " : "", story.subject());
     return {.cluster = seen.cluster,

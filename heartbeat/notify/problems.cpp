@@ -170,4 +170,30 @@ Problem unclean_boot(const std::string& node) {
     return problem;
 }
 
+Problem power_cut(const std::string& node) {
+    const std::string what = "the whole cluster restarted after a power cut or a crash";
+    return {.key = power_cut_key,
+            .is_failure = true,
+            .is_notable = true,
+            .what = what,
+            .why = node + " booted without a shutdown, and no other host had kept running",
+            .over = what,
+            .afterwards = "Check the power supply. `inquest why-rebooted` on each node has more."};
+}
+
+Boots boots_of(const api::Status& status) {
+    Boots boots;
+    for (const api::Peer& peer : status.peers) {
+        if (peer.role != Role::witness && is_heard(peer)) boots[peer.name] = peer.incarnation;
+    }
+    return boots;
+}
+
+bool have_all_rebooted(const Boots& before, const Boots& now) {
+    return std::ranges::all_of(now, [&](const auto& boot) {
+        const auto known = before.find(boot.first);
+        return known != before.end() && known->second != boot.second;
+    });
+}
+
 }  // namespace inquest::notify

@@ -6,6 +6,7 @@
 #include "heartbeat/base/time.hpp"
 #include "heartbeat/incidents/event.hpp"
 
+#include <cstdint>
 #include <map>
 #include <optional>
 #include <set>
@@ -45,6 +46,8 @@ struct Observation {
     bool is_armed = true;
 };
 
+inline constexpr const char* power_cut_key = "power-cut:";
+
 inline std::string node_key(const std::string& node) { return "node:" + node; }
 
 /// `had_quorum`: at any time in this boot.
@@ -59,5 +62,12 @@ std::optional<Problem> problem_in(const incidents::Event& event, const Observati
 /// Problems of this node itself.
 Problem silent_daemon(const std::string& node);
 Problem unclean_boot(const std::string& node);
+/// It has booted without a shutdown, and no other host has kept running.
+Problem power_cut(const std::string& node);
+
+/// The incarnations of the other hosts that this node hears, by name.
+using Boots = std::map<std::string, std::uint64_t>;
+Boots boots_of(const api::Status& status);
+bool have_all_rebooted(const Boots& before, const Boots& now);
 
 }  // namespace inquest::notify

@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <iterator>
+#include <utility>
 
 namespace inquest::notify {
 
@@ -24,6 +25,8 @@ constexpr Duration gathering_max = 200s;
 constexpr Duration retry_pause_max = 5min;
 constexpr Duration kept_max = 7 * 24h;
 constexpr std::size_t topic_bytes = 17;
+/// So many outages within a day get a message, although each was too short for one.
+constexpr std::size_t short_outages_told = 4;
 
 /// A problem that returns within this time has not ended.
 Duration calm_time(const Problem& problem) { return problem.is_failure ? 30s : 5min; }
@@ -70,13 +73,43 @@ std::vector<std::string> topics_of(const News& news) {
     return words;
 }
 
+std::optional<Problem> problem_of_cold_start(const std::string& node,
+                                             const std::vector<incidents::Event>& events) {
+    const Tracked all{.problem = power_cut(node)}, own{.problem = unclean_boot(node)};
+    bool is_told = false, was_missed = false, was_condemned = false;
+    // A node applies its last entries again when it starts, so only the latest of a kind counts.
+    for (const incidents::Event& event : events) {
+        const std::string topics = fact_of(event, "topics");
+        const auto has = [&](char sign, const Tracked& one) {
+            return topics.find(topic(sign, one)) != std::string::npos;
+        };
+        is_told = is_told || (has('-', all) && event.peer != node);
+        was_missed = (was_missed || has('+', own)) && !has('-', own);
+        if (accepted_entry(event) != EntryFact::incarnation_begun) continue;
+        if (fact_of(event, "node") == node)
+            was_condemned = fact_of(event, "was") == "condemned";
+        else
+            is_told = false;
+    }
+    if (was_missed || was_condemned) return own.problem;
+    return is_told ? std::nullopt : std::optional(all.problem);
+}
+
 void Tracker::see(const Problem& problem, Wall now) {
     const Tracked fresh{.problem = problem, .begin = now, .last_seen = now, .grace_begin = now};
     Tracked& one = problems_.try_emplace(problem.key, fresh).first->second;
     if (!one.told_end.empty()) one = fresh;
     update_grace(one, problem.grace, now);
     // A fenced node that boots looks merely suspect for a moment.
-    if (problem.is_notable || !one.problem.is_notable) one.problem = problem;
+    if (problem.is_notable || !one.problem.is_notable) {
+        const Problem before = std::exchange(one.problem, problem);
+        // The end of a failure names that failure, and not the last step of its recovery.
+        const bool is_settled = !one.told_begin.empty() || problem.grace == Duration::max();
+        if (one.confirmed && is_settled && problem.is_failure && !problem.is_notable) {
+            one.problem.what = before.what;
+            one.problem.why = before.why;
+        }
+    }
     one.last_seen = now;
     one.end.reset();
     one.urgent_since = problem.is_urgent ? one.urgent_since.value_or(now) : std::optional<Wall>();
@@ -147,8 +180,29 @@ void Tracker::update_ends(const Observation& seen, const std::set<std::string>& 
                             return is_untold(one, to);
                         }));
         const bool has_passed = is_gone && !one.confirmed && now - one.last_seen > 5s;
+        if (has_passed && place->first.starts_with("path:")) count_short_outage(one, now);
         place = is_done || has_passed ? problems_.erase(place) : std::next(place);
     }
+}
+
+/// An outage counts only for the time in which no cause hid it. Flapping has its own message.
+void Tracker::count_short_outage(const Tracked& one, Wall now) {
+    const std::string& key = one.problem.key;
+    const std::string path = key.substr(key.find(':') + 1);
+    if (one.last_seen - one.grace_begin < 2s || problems_.contains("path-flapping:" + path)) return;
+    std::vector<Wall>& ends = short_outages_[key];
+    std::erase_if(ends, [&](Wall end) { return now - end > 24h; });
+    ends.push_back(now);
+    if (ends.size() != short_outages_told) return;
+    const std::string what =
+        fmt::format("the path {} was down {} times within a day", path, ends.size());
+    see({.key = "short-outages:" + path,
+         .is_notable = true,
+         .what = what,
+         .why = "`inquest events` lists each time",
+         .over = what,
+         .afterwards = one.problem.remedy},
+        now);
 }
 
 Wall Tracker::ready_at(const News& news, const std::string& target) const {

@@ -50,6 +50,11 @@ struct News {
 /// For Notified::topics; several if they do not fit one entry.
 std::vector<std::string> topics_of(const News& news);
 
+/// What a node tells of a boot without a shutdown, if the other hosts have booted too. `events`
+/// reach from before that boot until it has rejoined. Nothing: another node has told of it.
+std::optional<Problem> problem_of_cold_start(const std::string& node,
+                                             const std::vector<incidents::Event>& events);
+
 class Tracker {
  public:
     /// Call it about once a second.
@@ -79,6 +84,7 @@ class Tracker {
 
     void see(const Problem& problem, Wall now);
     void update_ends(const Observation& seen, const std::set<std::string>& targets, Wall now);
+    void count_short_outage(const Tracked& one, Wall now);
     void shift_times(Duration step);
     Wall ready_at(const News& news, const std::string& target) const;
 
@@ -86,6 +92,7 @@ class Tracker {
     std::map<std::string, Retry> retries_;
     /// By target, the topics whose begin is recorded, and whose end is not.
     std::map<std::string, std::set<std::string>> announced_;
+    std::map<std::string, std::vector<Wall>> short_outages_;  ///< of the last day, by a path's key
     std::optional<Wall> first_quorum_;
     std::string node_;
     bool has_quorum_ = false;

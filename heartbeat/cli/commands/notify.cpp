@@ -50,8 +50,8 @@ Or<Json> ask_notifier(const Command& command, const std::string& request, int se
                           "run `systemctl restart inquest-notifyd`"}});
 }
 
-Or<Json> notifier_report(const Command& command) {
-    return ask_notifier(command, line({{"list", true}}), 20);
+Or<Json> notifier_report(const Command& command, int seconds = 20) {
+    return ask_notifier(command, line({{"list", true}}), seconds);
 }
 
 std::string typed_secret(const std::string& name, const notify::Target& target) {
@@ -295,7 +295,7 @@ void add_notify_checks(const Command& command, api::Checks& checks) {
                       "correct that, then run `inquest notify test`", "notify-failed", "",
                       name + " lacks its secret or program, or its last delivery has failed"});
     };
-    const Or<Json> report = notifier_report(command);
+    const Or<Json> report = notifier_report(command, static_cast<int>(api::wait_max.count()));
     if (!report) {
         const auto known = notify_targets(command);
         const wire::ErrorMessage& error = report.error().error;

@@ -32,7 +32,11 @@ std::string health_headline(const Screen& screen, const api::Health& list) {
         if (number > 0) counts.push_back(std::to_string(number) + " " + (number == 1 ? one : many));
     };
     add(list.findings.size(), "problem", "problems");
-    add(shared_advice(list.advice).size(), "piece of advice", "pieces of advice");
+    std::vector<api::Item> advice = list.advice;
+    add(std::erase_if(advice,
+                      [](const api::Item& item) { return health::has_code(item, "vm-starting"); }),
+        "VM does not run yet", "VMs do not run yet");
+    add(shared_advice(advice).size(), "piece of advice", "pieces of advice");
     add(list.muted.size(), "muted", "muted");
     const std::string state = list.state == api::Severity::ok ? paint(screen, Tone::good, "OK")
                               : list.state == api::Severity::critical

@@ -142,13 +142,17 @@ std::string switched_by(const ClusterState& state, const AgreedMember& member) {
     const FenceAttempt* attempt =
         member.condemnation ? confirming_attempt(*member.condemnation) : nullptr;
     if (attempt == nullptr) return "";
-    std::string all;
+    std::vector<std::string> all;
     for (const FenceTask& task : attempt->tasks) {
         if (task.method.kind != Kind::device) continue;
-        all += (all.empty() ? "" : "; ") +
-               fmt::format("{} (run by {})", word(task.method), name_of(state, task.by));
+        // A storage cut beside a power device has switched nothing off.
+        const FenceDevice* device = state.device(task.method.device);
+        if (device != nullptr && device->proves == FenceProof::storage &&
+            member.condemnation->receipt == Receipt::power_off)
+            continue;
+        all.push_back(fmt::format("{} (run by {})", word(task.method), name_of(state, task.by)));
     }
-    return all;
+    return all.empty() ? "" : listing(all);
 }
 
 std::string fence_facts(const ClusterState& state, const ClusterEntry& entry) {

@@ -236,9 +236,7 @@ api::Vm full_vm(const VmSnapshot& known, const guests::VmOverview& picture,
     full.storage_full = standing.is_storage_full;
     full.reason = standing.reason;
     full.wanted = vm.target_role;
-    full.awaits_order = std::ranges::any_of(picture.waiting, [&](const auto& one) {
-        return one.vm == vm.uuid && one.blocker == placement::VmBlocker::awaits_order;
-    });
+    full.awaits_order = guests::awaits_order(picture, vm);
     const wire::VmStatus* seen =
         vm.owner ? picture.view.vm(vm.owner->member, vm.uuid, picture.now) : nullptr;
     full.has_ended = seen != nullptr && !wire::may_run(seen->state);

@@ -22,7 +22,7 @@
 namespace inquest::notify {
 
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(NodeRecord, cluster, node, targets, errors,
-                                                incarnation, is_in_maintenance, is_running)
+                                                incarnation, is_in_maintenance, is_running, boots)
 
 namespace {
 
@@ -33,6 +33,8 @@ constexpr const char* state_file = "notify.json";
 constexpr std::size_t state_bytes_max = 16 << 20;
 /// The replies beside the status are long, so they are asked for seldom, and after an event.
 constexpr std::uint64_t slow_ticks = 15;
+/// By then a node that has joined a quorum has applied what it missed.
+constexpr std::uint64_t catch_up_ticks = 5;
 
 /// False after `inquest reset-node`.
 bool is_node(const Folders& folders) {
@@ -123,13 +125,26 @@ Observation Notifier::observe_cluster() {
     Observation seen = observe(*status, list, had_quorum_);
     if (!seen.has_quorum) return seen;
     had_quorum_ = true;
-    const auto boot = std::exchange(record_.incarnation, status->incarnation);
-    // After a power cut of all nodes, no other node tells of it.
-    if (std::exchange(was_killed_, false) && boot != 0 && boot != record_.incarnation &&
-        !record_.is_in_maintenance)
-        seen.problems.push_back(unclean_boot(seen.node));
+    observe_boots(*status, seen);
     record_.is_in_maintenance = status->maintenance;
     return seen;
+}
+
+void Notifier::observe_boots(const api::Status& status, Observation& seen) {
+    const auto boot = std::exchange(record_.incarnation, status.incarnation);
+    const Boots boots = boots_of(status);
+    if (std::exchange(was_killed_, false) && boot != 0 && boot != record_.incarnation &&
+        !record_.is_in_maintenance) {
+        if (have_all_rebooted(record_.boots, boots))
+            cold_start_due_ = ticks_ + catch_up_ticks;
+        else
+            seen.problems.push_back(unclean_boot(seen.node));
+    }
+    for (const auto& [name, incarnation] : boots) record_.boots[name] = incarnation;
+    if (!cold_start_due_ || ticks_ < *cold_start_due_) return;
+    cold_start_due_.reset();
+    if (auto problem = problem_of_cold_start(seen.node, daemon_.story_since(started_ - 10s)))
+        seen.problems.push_back(std::move(*problem));
 }
 
 void Notifier::tick() {

@@ -33,6 +33,7 @@ struct NodeRecord {
     std::uint64_t incarnation = 0;
     bool is_in_maintenance = false;
     bool is_running = false;  ///< false: inquest-notifyd has stopped in order
+    Boots boots;
 };
 
 class Notifier {
@@ -62,6 +63,7 @@ class Notifier {
     void read_targets();
     void ask_slow_replies();
     Observation observe_cluster();
+    void observe_boots(const api::Status& status, Observation& seen);
     void start_deliveries(const Observation& seen, Wall now);
     void finish_deliveries();
 
@@ -76,7 +78,8 @@ class Notifier {
         api::Findings findings;
     };
     std::optional<SlowReplies> slow_;
-    std::uint64_t slow_due_ = 0;  ///< in ticks
+    std::uint64_t slow_due_ = 0;                   ///< in ticks
+    std::optional<std::uint64_t> cold_start_due_;  ///< in ticks
     std::string saved_;
     std::future<std::optional<Error>> saving_;
     Wall started_ = wall_now();

@@ -33,6 +33,9 @@ def a_daemon_fails(lab: Lab) -> None:
     cure(lab, ALL, "daemon-at-limit n3/inquest-notifyd", "prlimit")
     os.kill(pid, signal.SIGKILL)
     cure(lab, ALL, "daemon-died n3/inquest-notifyd", "systemctl")
+    os.kill(pid_of(lab, "n3", "inquest-notifyd"), signal.SIGKILL)
+    cure(lab, ALL, "daemon-died n3/inquest-notifyd", "truncate")
+    start_notifier(lab, "n3")
 
 
 def run_is_full(lab: Lab) -> None:

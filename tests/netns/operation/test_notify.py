@@ -51,7 +51,7 @@ def test_a_power_cut_gives_two_messages(lab: Lab) -> None:
         expect(words in first["text"], f"the first message says '{words}'")
     expect(json.loads(await_message(lab, "/hook", 1)["text"])["sender"] == "n2", "n2 steps in")
     shown = lab.must("n1", "inquest", "incident", "show").out
-    expect(shown.split("  ", 1)[1].startswith(cost[1]), f"it leads with its cost: {shown}")
+    expect("  vm1 was down for " in shown.splitlines()[0], f"it leads with its cost: {shown}")
     (row,) = ask(lab, "n1", "report")["vms"]
     print(lab.must("n1", "inquest", "report").out)
     causes = [one["cause"] for one in row["causes"]]
@@ -72,6 +72,33 @@ def test_a_power_cut_gives_two_messages(lab: Lab) -> None:
     await_nothing_untold(lab)
     counts = [len(received(lab, to)) for to in ("admin@example.org", "/hook")]
     expect(counts == [2, 2], f"two messages for each target: {counts}")
+
+
+@needs(nodes=3, vms=1, members="ledger", slow=True, bound=900)
+def test_a_power_cut_of_all_nodes_gives_one_message(lab: Lab) -> None:
+    for node in NODES:
+        start_notifier(lab, node)
+    add(lab, f"mail --mail admin@example.org --smtp smtp://{start_inbox(lab)}")
+    start_guarded(lab, "n3", "vm1")
+
+    def knows_the_boots(node: str) -> bool:
+        saved = lab.run(node, "cat", "/var/lib/inquest/notify.json").out or '{"node": {}}'
+        return len(json.loads(saved)["node"].get("boots", {})) == 2
+
+    eventually(lambda: all(map(knows_the_boots, NODES)), "each notifier knows the others", 60)
+    for node in NODES:
+        lab.kill(node)
+    for node in NODES:
+        lab.start(node)
+    start_inbox(lab)
+    for node in NODES:
+        start_notifier(lab, node)
+    await_boot(lab, "vm1", 2)
+    mail = await_message(lab, "admin@example.org", 1)
+    expect("the whole cluster restarted after a power cut" in mail["subject"], f"{mail}")
+    expect("The VMs went down with their nodes" in mail["text"], f"{mail}")
+    await_nothing_untold(lab)
+    expect(len(received(lab, "admin@example.org")) == 1, "no other message follows")
 
 
 @needs(nodes=3, members="ledger", slow=True, bound=900)

@@ -1,5 +1,6 @@
 #include "tests/sim/judges/truth_judge.hpp"
 
+#include "heartbeat/core/cluster/service_options.hpp"
 #include "heartbeat/guests/vm_summary.hpp"
 #include "tests/sim/world/guard_line.hpp"
 
@@ -33,6 +34,14 @@ std::optional<std::size_t> shown_owner(const World& world, const ClusterState& s
                                        const GuardedVm& vm, const guests::VmSummary& shown) {
     return shown.later_owner == no_member_id ? owner_of(world, state, vm)
                                              : world.place(shown.later_owner);
+}
+
+/// A VM that waits for its turn gets the delays of the start order on top of the failover.
+Duration order_allowance(const ClusterState& state, const GuardedVm& vm) {
+    const ServiceOptions options = service_options(vm.settings);
+    Duration delays{};
+    for (const GuardedVm& other : state.vms.list) delays += other.startup.up_seconds * 1s;
+    return (options.after.empty() ? delays : options.after_timeout) * 11 / 10;
 }
 
 /// The slowest failover: the longest detection, every level until its timeout, and a minute for the
@@ -183,7 +192,11 @@ void TruthJudge::judge_alerts(const World& world, std::size_t host) {
         if (vm.target_role != TargetRole::running) history.unwanted[host] = world.now();
         const Moment since = std::max({history.was_fine, history.unwanted[host],
                                        truth_.daemon_started(host), machine.paused_until()});
-        if (world.now() - since <= bound || !history.alert_due.insert(host).second) continue;
+        if (world.now() - since <= bound) continue;
+        if (world.now() - since <= bound + order_allowance(state, vm) &&
+            !machine.guard_line()->has_alerted(vm.uuid))
+            continue;
+        if (!history.alert_due.insert(host).second) continue;
         ++findings_.availability.alerts;
         if (machine.guard_line()->has_alerted(vm.uuid)) continue;
         findings_.note({world.now(), "truth",

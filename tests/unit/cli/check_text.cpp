@@ -43,7 +43,7 @@ TEST_CASE("check: the worst problem decides, and comes first") {
         {R"({"peers":[{"name":"n2","verdict":"degraded"}]})", "WARNING - n2 is degraded"},
         {R"({"armed":false,"peers":[{"name":"n2","verdict":"held"}]})", "CRITICAL - n2 is held"},
         {R"({"fenceable":[{"node":"n2","state":"unfenceable"}]})", "WARNING - n2 cannot be"},
-        {R"({"vms":[{"name":"web","state":"paused"}]})", "WARNING - web is paused"},
+        {R"({"vms":[{"name":"web","state":"vetoed"}]})", "WARNING - web is down"},
         {R"({"vms":[{"name":"a|b\nc","down_ms":1}]})", "CRITICAL - a/b?c is down"},
         {R"({"matrix":{"path_faults":[{"path":"a"},{"path":"b"},{"path":"c"},{"path":"d"}]}})",
          "WARNING - the path a is down, the path b is down, the path c is down, 1 more, 2/2"},

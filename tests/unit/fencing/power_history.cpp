@@ -27,4 +27,18 @@ TEST_CASE("power history: a newer answer or a boot outdates the opposite state")
     CHECK_FALSE(history.is_outdated(id(3), "pdu-a", wire::PowerReply::off, start + 4s));
 }
 
+TEST_CASE("power history: the lifting of a cut outdates its \"off\"") {
+    const Instant start = Instant{} + 1h;
+    Told told = fenced_cluster();
+    PowerHistory history;
+    told.state.member(id(3))->unfencings = {{.device = "pdu-a"}};
+    history.update_from(told.state, start);
+    told.state.member(id(3))->unfencings.clear();
+    history.update_from(told.state, start + 2s);
+    history.update_from(told.state, start + 9s);
+    CHECK(history.is_outdated(id(3), "pdu-a", wire::PowerReply::off, start + 1s));
+    CHECK_FALSE(history.is_outdated(id(3), "pdu-b", wire::PowerReply::off, start + 1s));
+    CHECK_FALSE(history.is_outdated(id(3), "pdu-a", wire::PowerReply::off, start + 3s));
+}
+
 }  // namespace inquest::fencing::power_history_test

@@ -1,6 +1,7 @@
 // VMs that stay down: the bound, and what is reported when.
 #include "heartbeat/guests/outage_watch.hpp"
 
+#include "heartbeat/core/cluster/service_options.hpp"
 #include "heartbeat/guests/vm_summary.hpp"
 #include "tests/unit/core/cluster/vm_states.hpp"
 
@@ -100,6 +101,15 @@ TEST_CASE("outage: failovers within the bound do not add up") {
         CHECK(scene.pass(scene.bound(), State::starting).empty());
         CHECK(scene.pass(1s, State::running).empty());
     }
+}
+
+TEST_CASE("outage: a VM that waits for its turn gets that wait on top") {
+    Scene scene;
+    VmSettings settings = vm_settings();
+    set_service_options(settings, {.after = {uuid(1)}, .after_timeout = 10min});
+    scene.told.accept(guarded(2, settings));
+    CHECK(scene.pass(scene.bound() + 10min, State::running).empty());
+    CHECK(scene.pass(2s, State::running).size() == 1);
 }
 
 TEST_CASE("outage: none where this node's ledger has missed a move") {

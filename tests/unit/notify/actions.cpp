@@ -20,4 +20,15 @@ TEST_CASE("message: one about VM 100 has no action on VM 1000") {
     CHECK(body.find("1000") == std::string::npos);
 }
 
+TEST_CASE("message: a fence device's result is listed once") {
+    const News news{.begun = {Tracked{.problem = unclean_boot("n2")}}};
+    const std::string result = "bmc-n2 has switched n2 off, confirmed by n1";
+    std::vector events(
+        2, incidents::with_old_facts({.kind = "agreed", .to = "accepted", .reason = result}));
+    events[1].time += std::chrono::seconds(3);
+    const std::string body = compose(news, {}, events).body;
+    CHECK(body.find(result) != std::string::npos);
+    CHECK(body.find(result) == body.rfind(result));
+}
+
 }  // namespace inquest::notify::actions_test

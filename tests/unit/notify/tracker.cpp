@@ -84,6 +84,38 @@ TEST_CASE("tracker: a power cut gives two messages, and the first waits for the 
     CHECK(cluster.pass(2min, {fenced("n1")}).size() == 1);
 }
 
+TEST_CASE("tracker: a power cut of all nodes gives one message") {
+    Cluster cluster;
+    for (const std::string& node : cluster.up) cluster.own[node] = {power_cut(node)};
+    cluster.pass(1s);
+    cluster.own.clear();
+    CHECK(cluster.pass(1min) == Texts{"n1 -power-cut:"});
+    CHECK(cluster.pass(15min).empty());
+}
+
+TEST_CASE("tracker: a power cut is told only if no host has outlasted it, and nobody has told it") {
+    CHECK(have_all_rebooted({{"n1", 4}, {"n2", 7}}, {{"n1", 5}}));
+    CHECK_FALSE(have_all_rebooted({{"n1", 4}, {"n2", 7}}, {{"n1", 5}, {"n2", 7}}));
+    CHECK_FALSE(have_all_rebooted({}, {{"n1", 5}}));
+    const auto agreed = [](const std::string& facts) {
+        return incidents::Event{.peer = "n1", .kind = "agreed", .to = "accepted", .facts = facts};
+    };
+    const auto boot = [&](const char* facts) {
+        return agreed(std::string("entry=incarnation-begun ") + facts);
+    };
+    const auto told = [&](const News& news) { return agreed("topics=" + topics_of(news).at(0)); };
+    const auto key = [](const std::vector<incidents::Event>& events) {
+        return problem_of_cold_start("n3", events).value_or(Problem{}).key;
+    };
+    const incidents::Event cut = told({.ended = {Tracked{.problem = power_cut("n1")}}});
+    const incidents::Event missed = told({.begun = {Tracked{.problem = fenced("n3")}}});
+    CHECK(key({boot("node=n1"), boot("node=n3")}) == power_cut_key);
+    CHECK(key({cut, boot("node=n1"), boot("node=n3")}) == power_cut_key);
+    CHECK(key({boot("node=n1"), cut, boot("node=n3")}).empty());
+    CHECK(key({missed, boot("node=n1"), boot("node=n3")}) == "node:n3");
+    CHECK(key({boot("node=n1"), boot("node=n3 was=condemned")}) == "node:n3");
+}
+
 TEST_CASE("tracker: the next node sends what the first cannot, and the first then drops it") {
     Cluster cluster{.without_mail = {"n1"}};
     CHECK(cluster.pass(3min, {vm_down()}) == Texts{"n2 +down:web"});

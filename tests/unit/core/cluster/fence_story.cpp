@@ -92,7 +92,8 @@ TEST_CASE("fence story: who has done it, and for whom") {
         describe_task.accept(answer(describe_task, 0, id(2)));
         describe_task.accept(answer(describe_task, 1, id(1)));
         check_silence(describe_task);
-        CHECK(switched_by(describe_task.state, member()) == "pdu-a (run by n2); pdu-b (run by n1)");
+        CHECK(switched_by(describe_task.state, member()) ==
+              "pdu-a (run by n2) and pdu-b (run by n1)");
     }
     SUBCASE("a person was faster, and no device has") {
         describe_task.accept(ConfirmedOff{id(3), condemnation(describe_task).index, "bob"});
