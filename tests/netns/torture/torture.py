@@ -29,6 +29,7 @@ import torture_ceph
 import week
 from check import Failed, eventually, expect, verdicts
 from guests import hosts
+from lab_steps.surfaces import start_pager
 from laboratory import Lab
 from plan import Plan
 from power import BINARIES
@@ -44,6 +45,7 @@ from torture_blows import (
     disarm,
     mend,
     note_ended,
+    start_notifiers,
     strike,
     switch_off_blocked_nodes,
     unless_off,
@@ -84,6 +86,7 @@ def well(lab: Lab, guests: list[str], observer: Observer) -> bool:
         observer.history.boots.append((observer.now(), node))
     if off:
         return False
+    start_notifiers(lab)
     wake_guests(lab, observer)
     arm(lab, observer)
     heard = all(word == "alive" for node in nodes for word in verdicts(lab, node).values())
@@ -324,8 +327,10 @@ def torture(lab: Lab, minutes: float, dealer: Dealer, observer: Observer) -> int
         note_ended(observer, *Kind)
         expect_whole_disks(lab, written, observer)
         observer.history.ceph_whole.append(observer.now())
+        observer.take_accounts(since=begun)
         expect_no_violation(observer)
         print(f"-> all is well after {observer.now() - begun:.0f} s", flush=True)
+    observer.take_accounts(since=0.0)
     return rounds
 
 
@@ -394,6 +399,7 @@ def main() -> int:
         lab.up(Plan(**shape, members="ledger", binaries=args.bin))
         print(f"seed {args.seed}: {args.nodes} nodes, {args.vms} guests, {args.minutes:g} minutes")
         start_guests(lab)
+        start_pager(lab)
         observer = Observer(lab)
         try:
             with observer:

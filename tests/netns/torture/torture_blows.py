@@ -20,6 +20,7 @@ import proxmox
 import torture_ceph
 from check import eventually
 from guests import hosts
+from lab_steps.notify import start_notifier
 from laboratory import Lab
 from service_lab import fail_reads, mend_reads, on_switch
 from shell import LabError
@@ -129,6 +130,7 @@ break_share = partial(fail_reads, error="EIO")
 BLOWS = {
     "host": (
         Blow("loses power", Kind.OFF, Lab.kill),
+        Blow("loses power", Kind.OFF, Lab.kill, Hits.ALL_NODES),
         Blow("stands still", Kind.PAUSED, Lab.pause),
     ),
     "network": (
@@ -317,6 +319,14 @@ def switch_off_blocked_nodes(lab: Lab, observer: Observer) -> None:
             observer.history.power_losses.append(PowerLoss(now, node, By.TORTURE))
             with unless_off(lab, node):
                 lab.kill(node)
+
+
+def start_notifiers(lab: Lab) -> None:
+    """The boot of a lab's node starts none."""
+    record = lab.record()
+    for node in record.nodes:
+        if not power.program_ids(record, node, "inquest-notifyd"):
+            start_notifier(lab, node)
 
 
 def start_all(lab: Lab, node: str) -> None:

@@ -19,6 +19,12 @@ MEMORY_AWAITED = 30.0
 MAY_LAG = 10.0
 #: The torture knows the time of a fault or of a last tick no better than this.
 PRECISION = 2.0
+#: The cluster dates the begin or the end of a downtime no better than this, with PRECISION.
+DATING_TAKES = 4.0
+#: A node notes so often that it lives. Without a quorum nothing else dates its failure.
+SIGN_OF_LIFE_EVERY = 10.0
+#: A loaded machine can hold a node's heartbeats back for so long.
+STALL_MAX = 5.0
 #: An order that was given for a good reason may take effect so long after the reason has ended.
 ORDER_TAKES = 15.0
 #: From the start of a QEMU to its guest's first tick.

@@ -1,7 +1,7 @@
 """What happened in one run of `./dev torture`.
 
 Pure. All times are seconds of one clock. The faults are the torture's own deeds and the looks come
-from the guests' disks; only the answers come from Inquest.
+from the guests' disks; only the answers, accounts and messages come from Inquest.
 """
 
 from __future__ import annotations
@@ -164,6 +164,18 @@ class Claim:
 
 
 @dataclass(frozen=True)
+class Item:
+    """Of `inquest health`, or one of its effects."""
+
+    code: str
+    subject: str
+    node: str = ""
+    since: float = 0.0
+    impact: str = ""
+    wait: float | None = None  # its countdown
+
+
+@dataclass(frozen=True)
 class Answer:
     """What one node said to both commands between `asked` and `time`."""
 
@@ -173,6 +185,47 @@ class Answer:
     claims: tuple[Claim, ...]
     is_well: bool = False  # `status` exited with 0
     held: frozenset[str] = frozenset()
+    items: tuple[Item, ...] | None = None  # None: it was not asked for them
+
+
+@dataclass(frozen=True)
+class Outage:
+    """A downtime that an incident or a message tells."""
+
+    guest: str
+    begin: float
+    length: float | None  # None: it lasts
+    is_exact: bool = True  # or it may have been shorter
+    cause: str = ""
+
+
+@dataclass(frozen=True)
+class Incident:
+    begin: float
+    end: float | None
+    nodes: tuple[str, ...]
+    headline: str
+    outages: tuple[Outage, ...] = ()
+
+
+@dataclass(frozen=True)
+class Account:
+    """What `inquest report` and `inquest incident list` on one node said of a period."""
+
+    node: str
+    begin: float
+    end: float
+    down: dict[str, float]  # by guest
+    incidents: tuple[Incident, ...] = ()
+    has_unmeasured: bool = False  # then `down` is only a lower bound
+
+
+@dataclass(frozen=True)
+class Message:
+    time: float
+    clock: int  # the same moment as the text would give it, in seconds since midnight
+    subject: str
+    text: str  # in one line
 
 
 @dataclass
@@ -196,6 +249,8 @@ class History:
     containers: tuple[str, ...] = ()
     ceph_whole: list[float] = field(default_factory=list)  # all its daemons and guests worked
     passes: list[tuple[float, str, str]] = field(default_factory=list)  # a guest's check, on a node
+    accounts: list[list[Account]] = field(default_factory=list)  # of all nodes at one time
+    messages: list[Message] = field(default_factory=list)
 
     def is_reverted(self, guest: str, begin: float, end: float) -> bool:
         reverts = (f for f in self.faults if f.kind is Kind.REVERT and f.subject == guest)

@@ -8,11 +8,15 @@ from __future__ import annotations
 
 import itertools
 
+from torture_account import judge_accounts
 from torture_bounds import PRECISION
 from torture_circumstances import Circumstances
+from torture_facts import Facts
 from torture_harm import judge_boots, judge_cut, judge_power_loss
+from torture_health import judge_health
 from torture_helps import judge_migrations, judge_power_ons
 from torture_history import By, Gap, History, Kind
+from torture_messages import judge_message
 from torture_report import Report
 from torture_runs import judge_detour, judge_gap, judge_lost_uplinks
 from torture_truth import is_alert_due, judge_alert, judge_claim, judge_findings, last_gap
@@ -51,4 +55,16 @@ def judge(history: History, since: float = 0.0) -> Report:
                 alerts_due.add((answer.node, gap))
                 judge_alert(answer, claim, gap, report)
     report.alerts_due = len(alerts_due)
+    judge_statements(Facts(truth, gaps), since, report)
     return report
+
+
+def judge_statements(facts: Facts, since: float, report: Report) -> None:
+    history = facts.truth.history
+    seen_until = min(looks[-1].time if looks else 0.0 for looks in history.looks.values())
+    for answer in (one for one in history.answers if since <= one.time <= seen_until):
+        judge_health(facts, answer, report)
+    for accounts in (one for one in history.accounts if one and one[0].end >= since):
+        judge_accounts(facts, accounts, report)
+    for message in (one for one in history.messages if one.time >= since):
+        judge_message(facts, message, report)

@@ -30,9 +30,10 @@ from record import Record
 from shell import LabError
 from ticker import Tick, last_tick
 from ticker_memory import acknowledged_tick
-from torture_bounds import ANSWERING_TAKES
+from torture_bounds import ANSWERING_TAKES, MAY_LAG
 from torture_growth import SAMPLE_EVERY, Growth
 from torture_history import (
+    Account,
     Answer,
     By,
     Claim,
@@ -44,6 +45,7 @@ from torture_history import (
     Settings,
     host_among,
 )
+from torture_surfaces import Surfaces
 from torture_usage import sample_usage
 
 LOOK_EVERY = 0.4
@@ -138,6 +140,7 @@ class Observer:
         self._processes = processes_by_guest(lab.record())  # as of the last look
         self._turns = itertools.cycle(plan.node_names())
         self.origin = time.time()  # the machine room's notes go by the clock of day too
+        self._surfaces = Surfaces(self.origin, self._guests)
         self.growth = Growth()  # to be read after the context has ended
         self._ends = threading.Event()
         self._threads = ThreadPoolExecutor(4)
@@ -178,6 +181,7 @@ class Observer:
         ons = [(at - self.origin, node) for at, node in guarding.powered_on(self.lab.name)]
         copy = replace(self.history, answers=answers, looks=looks, power_losses=losses)
         copy.faults = list(self.history.faults)
+        copy.messages = self._surfaces.messages(self.lab)
         copy.passes = [
             (at - self.origin, guest, node)
             for name, guest in self._guests.items()
@@ -196,6 +200,28 @@ class Observer:
                 break
             time.sleep(0.1)
         return False
+
+    def take_accounts(self, since: float) -> None:
+        """While all is well. A node that was away may still be fetching what it has missed."""
+        begun = self.now()
+        while True:
+            accounts = [*filter(None, (self._account(node, since) for node in self.history.nodes))]
+            told = {account.incidents for account in accounts}
+            # The incident of a lossy path outlasts its fault.
+            is_open = any(one.end is None for incidents in told for one in incidents)
+            patience = 2 * MAY_LAG if len(told) > 1 else MAY_LAG if is_open else 0.0
+            if self.now() - begun >= patience:
+                break
+            time.sleep(1)
+        self.history.accounts.append(accounts)
+
+    def _account(self, node: str, since: float) -> Account | None:
+        period = f"{math.ceil(self.now() - since)}s"
+        report = self._output(node, "report", "--since", period)
+        incidents = report and self._output(node, "incident", "list")
+        if not report or not incidents:
+            return None
+        return self._surfaces.account(node, report[1], incidents[1])
 
     def standing_cuts(self) -> list[Fault]:
         return [f for f in self.history.faults if f.kind is Kind.BLOCKLISTED and f.end == math.inf]
@@ -270,7 +296,7 @@ class Observer:
         held = [peer["name"] for peer in said["peers"] if (peer["condemned"] or {}).get("held")]
         claims = tuple(map(self._claim, vms))
         answer = Answer(asked, self.now(), node, claims, is_well=code == 0, held=frozenset(held))
-        self.history.answers.append(answer)
+        self.history.answers.append(replace(answer, items=self._surfaces.items(said["health"])))
 
     def _claim(self, vm: dict[str, Any]) -> Claim:
         findings = frozenset(finding["kind"] for finding in vm.get("findings", []))
@@ -283,6 +309,10 @@ class Observer:
         )
 
     def _ask(self, node: str, *words: str) -> tuple[int, Any] | None:
+        output = self._output(node, *words)
+        return (output[0], json.loads(output[1])) if output else None
+
+    def _output(self, node: str, *words: str) -> tuple[int, str] | None:
         """From outside the node: a command inside would freeze with it. None: no answer."""
         record = self.lab.record()
         entry = record.nodes[node]
@@ -294,4 +324,4 @@ class Observer:
             done = subprocess.run(argv, capture_output=True, text=True, timeout=ANSWER_LIMIT)
         except subprocess.TimeoutExpired:
             return None
-        return (done.returncode, json.loads(done.stdout)) if done.returncode in (0, 3, 4) else None
+        return (done.returncode, done.stdout) if done.returncode in (0, 3, 4) else None

@@ -58,6 +58,13 @@ class Report:
     claims: int = 0
     unknown: int = 0
     alerts_due: int = 0
+    statements: Counter[str] = field(default_factory=Counter)  # by what they are about
+
+    def check(self, sort: str, is_true: bool, objection: str) -> None:
+        """One statement for the judge `account`."""
+        self.statements[sort] += 1
+        if not is_true:
+            self.violations.append(f"account: {objection}")
 
     def text(self) -> str:
         def rows(counts: Counter[Reason]) -> list[str]:
@@ -81,5 +88,7 @@ class Report:
                 f"truth: judged {self.claims} claims and {self.alerts_due} due alerts; "
                 f"{self.unknown} of the claims said unknown or stopping",
                 *(f"  {n:7}    were due to show {kind}" for kind, n in self.findings_due.items()),
+                f"account: judged {self.statements.total()} statements",
+                *(f"  {n:7}    {sort}" for sort, n in sorted(self.statements.items())),
             ]
         )
