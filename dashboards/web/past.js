@@ -159,7 +159,9 @@ export function show_incidents(list, incidents, events, now) {
             const lasted =
                 one.end === null
                     ? 'not over yet'
-                    : length(Date.parse(one.end) - Date.parse(one.begin));
+                    : one.end === one.begin
+                      ? 'length unknown'
+                      : length(Date.parse(one.end) - Date.parse(one.begin));
             const when = `${moment(one.begin, now)}, ${lasted}`;
             attribute(item, 'data-over', one.end && 'yes');
             rebuild(item.firstElementChild, [one, its_own.length, when], () => [

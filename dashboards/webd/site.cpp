@@ -2,8 +2,9 @@
 
 #include "dashboards/webd/address.hpp"
 #include "dashboards/webd/metrics.hpp"
+#include "heartbeat/base/files/reading.hpp"
 #include "heartbeat/base/printable.hpp"
-#include "heartbeat/incidents/incident.hpp"
+#include "heartbeat/incidents/account.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -78,12 +79,18 @@ Response draw_events(const std::vector<std::string>& events) {
 }
 
 /// Newest first.
-Response draw_incidents(const std::vector<std::string>& texts) {
+Response draw_incidents(const std::vector<std::string>& texts, const std::filesystem::path& run,
+                        Duration back) {
     std::vector<incidents::Event> events;
     for (const std::string& text : texts) {
         if (auto event = incidents::parse_event(text)) events.push_back(std::move(*event));
     }
-    const std::vector<incidents::Incident> all = incidents::incidents_of(events);
+    incidents::VmHistory history;
+    history.merge(
+        files::read_whole(run / incidents::vm_history_file, incidents::vm_history_bytes_max)
+            .value_or(""));
+    const Wall now = std::chrono::time_point_cast<Duration>(std::chrono::system_clock::now());
+    const auto all = incidents::Account(history, now).incidents(events, now - back);
     return {.body = list_of(all.size(),
                             [&](std::size_t i) { return to_json(all[all.size() - 1 - i]); })};
 }
@@ -135,8 +142,8 @@ void Site::answer_now(const Route& route, const Reply& reply) {
         case Kind::paths: return document(&ReplyTexts::paths, reply);
         case Kind::path_history: return reply({.body = sampler_.document()});
         case Kind::vms: return document(&ReplyTexts::vms, reply);
-        case Kind::events: return past(route.query, draw_events, reply);
-        case Kind::incidents: return past(route.query, draw_incidents, reply);
+        case Kind::events:
+        case Kind::incidents: return past(route, reply);
         case Kind::explain: return explain(route.name, reply);
         case Kind::file: break;
     }
@@ -177,9 +184,8 @@ void Site::explain(const std::string& name, const Reply& reply) {
     });
 }
 
-void Site::past(std::string_view query, Response (*draw)(const std::vector<std::string>&),
-                const Reply& reply) {
-    const auto since = seconds_of(query, "since");
+void Site::past(const Route& route, const Reply& reply) {
+    const auto since = seconds_of(route.query, "since");
     if (!since) {
         return reply({400, "application/json",
                       wire::to_text(
@@ -189,6 +195,9 @@ void Site::past(std::string_view query, Response (*draw)(const std::vector<std::
     }
     const auto events = std::make_shared<std::deque<std::string>>();
     const Duration back = std::min<Duration>(since->value_or(since_default), wire::since_max);
+    const auto draw = [kind = route.kind, run = run_, back](const std::vector<std::string>& texts) {
+        return kind == Route::Kind::events ? draw_events(texts) : draw_incidents(texts, run, back);
+    };
     ask(io_, run_,
         {.verb = wire::Verb::events, .since = std::chrono::floor<std::chrono::milliseconds>(back)},
         patience, [events, draw, reply](Message message) {

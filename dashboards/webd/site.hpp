@@ -46,8 +46,7 @@ class Site {
     void document(Part part, const Reply& reply);
     void metrics(const Reply& reply);
     void explain(const std::string& name, const Reply& reply);
-    void past(std::string_view query, Response (*draw)(const std::vector<std::string>& events),
-              const Reply& reply);
+    void past(const Route& route, const Reply& reply);
 
     boost::asio::io_context& io_;
     std::filesystem::path run_;

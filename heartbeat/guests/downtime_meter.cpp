@@ -27,8 +27,9 @@ MemberId runner_of(const ClusterState& state, const GuardedVm& vm, const VmView&
           vm.co_owner ? vm.co_owner->boot.member : no_member_id, vm.destination}) {
         const wire::VmStatus* seen = view.vm(member, vm.uuid, now);
         if (seen == nullptr || !seen->storage.empty()) continue;
+        const bool is_source = vm.destination != no_member_id && member != vm.destination;
         if (seen->state == wire::VmState::running ||
-            (was_up && vm.destination != no_member_id && seen->state == wire::VmState::stopping))
+            (was_up && is_source && seen->state == wire::VmState::stopping))
             return member;
     }
     return no_member_id;
@@ -79,7 +80,8 @@ std::string_view DowntimeMeter::find_cause(const ClusterState& state, const Guar
     if (const auto failure = newest_failure(vm); failure && failure != record.last_failure)
         return downtime_cause(failure->what);
     if (record.phase == Phase::in_doubt) return "unknown";
-    if (!record.owner) return cause_if_never_seen(state, vm);
+    if (!record.owner && seen != nullptr && seen->state == wire::VmState::paused) return "pause";
+    if (!record.owner) return before == "pause" ? before : cause_if_never_seen(state, vm);
     const AgreedMember* host = state.member(record.owner->member);
     if (host != nullptr && host->departure != Departure::none && vm.is_released) return "move";
     if (host != nullptr && host->condemnation) return "node";
@@ -112,6 +114,14 @@ void DowntimeMeter::take_unreachable(const placement::Hosts& hosts) {
             if (finding.kind == placement::Finding::Kind::unreachable)
                 unreachable_.insert(finding.vms.begin(), finding.vms.end());
         }
+    }
+}
+
+void DowntimeMeter::excuse(const std::set<VmUuid>& waiting, Instant now) {
+    for (auto& [uuid, record] : records_) {
+        if (waiting.contains(uuid) && record.cause == "start" && !record.owner &&
+            record.reported_cause.empty())
+            record.last_up = now;
     }
 }
 
@@ -179,7 +189,15 @@ std::vector<DowntimeMeter::Change> DowntimeMeter::update_from(const ClusterState
                                                               const VmView& view,
                                                               const LastBeat& last_beat,
                                                               Instant now) {
-    if (now - std::exchange(looked_at_, now) > gap_max && !records_.empty()) watching_since_ = now;
+    if (now - std::exchange(looked_at_, now) > gap_max) {
+        // The reports have gone on while this node had no quorum.
+        for (auto& [uuid, record] : records_) {
+            watching_since_ = now;
+            const auto age = view.since_seen(uuid, now);
+            if (age && record.phase == Phase::up && now - *age > record.refreshed + gap_max)
+                record.last_up = record.refreshed = now - *age;
+        }
+    }
     std::vector<Change> changes;
     std::erase_if(records_, [&](const auto& known) {
         const GuardedVm* vm = state.vms.vm(known.first);

@@ -45,6 +45,9 @@ class DowntimeMeter {
     /// lost uplink has its own events and messages.
     void take_unreachable(const placement::Hosts& hosts);
 
+    /// These VMs wait for their turn. A requested start is not late meanwhile.
+    void excuse(const std::set<VmUuid>& waiting, Instant now);
+
     /// The VM is `running`, or `down` as reported last. Nothing while this node cannot tell.
     std::optional<Change> current(const ClusterState& state, const VmUuid& uuid, Instant now) const;
 

@@ -166,6 +166,11 @@ void fill_list(const std::vector<Dated>& all, Assessment& result) {
         item.severity = std::max(item.severity, one.finding.severity);
         if (place != i && !one.row->is_symptom) item.effects.push_back(one.finding);
         if (!item.mute) count_for_exits(one, result);
+        if (causes[i] == i && !one.place.name.empty()) {
+            const std::string& code = one.finding.code;
+            result.failed_parts.push_back(
+                {one.place.name, code.substr(code.find('-') + 1), one.finding.node});
+        }
     }
     for (auto& [place, item] : items) {
         point_out_cut_off_vms(item);

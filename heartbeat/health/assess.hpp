@@ -22,6 +22,13 @@ struct Replies {
     const api::Findings& findings;
 };
 
+/// What an item blames for a fault of the network.
+struct FailedPart {
+    std::string name;   ///< "lan-a at port eth0 of n2", "the switch of lan-a (sw-a)"
+    std::string state;  ///< `down`, `unreliable` or `flapping`
+    std::string node;   ///< empty: it belongs to no single node
+};
+
 struct Assessment {
     api::Health list{};
     /// Of `inquest status`, which counts what this node sees itself.
@@ -32,6 +39,8 @@ struct Assessment {
     api::HostReport report{};
     /// The rows that the rules add to `inquest doctor` on this node. checks.hpp completes them.
     api::Checks checks{};
+    /// For the cluster's history.
+    std::vector<FailedPart> failed_parts{};
 };
 
 Assessment assess(const Replies& replies);

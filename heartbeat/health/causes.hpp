@@ -18,6 +18,7 @@ struct NetworkPart {
     std::string fate{};                                    ///< only for a fault of no single node
     bool has_sound_legs = false;       ///< the ports are legs, whose own paths work
     std::set<std::string> suspects{};  ///< the nodes that all lossy directions share
+    std::string name{};                ///< for the history; empty: it makes no incident
 };
 
 struct Dated {

@@ -141,6 +141,20 @@ void word_part(Finding& finding, const NetworkPart& place, bool is_mesh) {
         finding.remedy += is_down ? "; `inquest status --matrix` shows who hears whom." : ".";
 }
 
+std::string part_name(const Finding& finding, const NetworkPart& place, bool is_mesh) {
+    const std::string& path = finding.subject;
+    if (has_code(finding, "path-mtu")) return "";
+    if (has_code(finding, "leg-down"))
+        return "the bond leg " + path + " of " +
+               (finding.node.empty() ? "several nodes" : finding.node);
+    if (place.has_sound_legs) return path + " between the switches";
+    if (place.suspects.size() == 2)
+        return path + " between " + listing({place.suspects.begin(), place.suspects.end()});
+    if (path == finding.node || (is_mesh && finding.node.empty())) return path;
+    if (!finding.node.empty()) return path + " at " + ports_phrase(finding.node, place);
+    return "the switch of " + path + (place.fate.empty() ? "" : " (" + place.fate + ")");
+}
+
 void mention_detour(Finding& finding, const std::vector<Dated>& all) {
     if (!has_code(finding, "path-down")) return;
     for (const Dated& one : all) {
@@ -190,6 +204,7 @@ void name_network_parts(const Replies& replies, std::vector<Dated>& all) {
             one.place.fate = path->fate;
         const bool is_mesh = path != nullptr && path->local.routed;
         if (finding.remedy.empty()) word_part(finding, one.place, is_mesh);
+        one.place.name = part_name(finding, one.place, is_mesh);
         mention_detour(finding, all);
         if (has_code(finding, "path-down") && is_mesh)
             finding.remedy += " Also check `ip route` and the routing daemon.";

@@ -94,6 +94,7 @@ bool is_planned(std::string_view cause) {
 
 std::string_view cause_phrase(std::string_view cause) {
     if (cause == "node") return "its node failed";
+    if (cause == "quorum") return "the cluster had no quorum";
     if (cause == "crash") return "it crashed";
     if (cause == "health") return "it failed its health check";
     if (cause == "storage") return "its storage failed or was full";

@@ -15,10 +15,10 @@ namespace inquest::incidents {
 struct Downtime {
     std::string vm;
     std::string node;   ///< where it failed; may be empty
-    std::string cause;  ///< a word of guests::DowntimeMeter
+    std::string cause;  ///< a word of guests::DowntimeMeter, or `quorum`
     Wall begin{};
     std::optional<Wall> end;
-    bool is_exact = true;  ///< false: it may have ended earlier
+    bool is_exact = true;  ///< false: it may have been shorter
     std::string new_node;  ///< where it runs again; empty: nowhere, or not known
 
     Duration length(Wall now) const { return end.value_or(now) - begin; }

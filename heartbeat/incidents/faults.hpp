@@ -34,6 +34,13 @@ struct NodeFault {
     bool is_fenced = false;
     std::set<std::string> fenced_by;
     std::map<std::string, std::string> new_owners;  ///< by VM
+    /// If not empty, this has failed and not the node: a part of the network, which is `degraded`,
+    /// or the cluster. `latest` is then its state in words, and `node` may be empty.
+    std::string part{};
+    std::vector<std::string> nodes_off{};  ///< while the cluster had no quorum
+
+    bool is_of_network() const { return !part.empty() && verdict == "degraded"; }
+    bool is_of_cluster() const { return !part.empty() && !is_of_network(); }
 };
 
 /// The paths that kept losing single heartbeats during these events.

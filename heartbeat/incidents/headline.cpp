@@ -36,6 +36,9 @@ bool is_blip(const NodeFault& fault) {
 }
 
 bool is_alike(const NodeFault& one, const NodeFault& other) {
+    if (one.part != other.part) return false;
+    if (!one.part.empty() && (one.latest != other.latest || one.reason != other.reason))
+        return false;
     return one.verdict == other.verdict && one.end.has_value() == other.end.has_value() &&
            !one.is_fenced && !other.is_fenced && one.new_owners == other.new_owners &&
            (is_degraded(one) ? one.dead_paths == other.dead_paths : one.latest == other.latest);
@@ -114,6 +117,21 @@ std::string open_text(const Clause& clause) {
     return (clause.nodes.size() == 1 ? "is " : "are ") + fault.latest + cause_text(fault);
 }
 
+std::string length_text(const Clause& clause) {
+    const NodeFault& fault = clause.fault;
+    const bool is_bound = fault.is_of_cluster() || (fault.is_of_network() && !fault.reason.empty());
+    const std::string length = (is_bound ? "up to " : "") + format_duration(clause.length);
+    return clause.times == 1 ? " for " + length
+                             : fmt::format(" {} times, for {} in all", clause.times, length);
+}
+
+std::string part_text(const Clause& clause) {
+    const NodeFault& fault = clause.fault;
+    if (!fault.end) return fault.part + " is " + fault.latest;
+    return fault.part + " was " + fault.latest + length_text(clause) +
+           (fault.reason.empty() ? "" : ": " + fault.reason);
+}
+
 std::string ended_text(const Clause& clause, std::size_t clause_count) {
     const NodeFault& fault = clause.fault;
     if (fault.latest == "rejoined")
@@ -122,9 +140,7 @@ std::string ended_text(const Clause& clause, std::size_t clause_count) {
     const std::string was = is_one ? "was " : "were ";
     const bool only_fenced = fault.verdict == word(Verdict::fenced);
     std::string text = was + (only_fenced ? fencing_text(fault) : fault.verdict);
-    text += clause.times == 1 ? " for " + format_duration(clause.length)
-                              : fmt::format(" {} times, for {} in all", clause.times,
-                                            format_duration(clause.length));
+    text += length_text(clause);
     if (fault.is_fenced && !only_fenced) text += " and " + fencing_text(fault);
     const std::string cause = cause_text(fault);
     if (fault.latest == "removed") return text + ", and " + was + "removed" + cause;
@@ -140,6 +156,7 @@ std::string headline(const Incident& incident) {
     // What goes on comes first.
     std::stable_sort(clauses.begin(), clauses.end(), [](const Clause& a, const Clause& b) {
         if (a.fault.end.has_value() != b.fault.end.has_value()) return !a.fault.end;
+        if (a.fault.is_of_cluster() != b.fault.is_of_cluster()) return a.fault.is_of_cluster();
         return severity(a.fault.verdict) > severity(b.fault.verdict);
     });
     std::vector<std::string> parts;
@@ -147,6 +164,10 @@ std::string headline(const Incident& incident) {
         if (parts.size() == clauses_max) {
             parts.push_back(fmt::format("and {} more", clauses.size() - clauses_max));
             break;
+        }
+        if (!clause.fault.part.empty()) {
+            parts.push_back(part_text(clause));
+            continue;
         }
         parts.push_back(
             names_or_count(clause.nodes, "nodes") + " " +

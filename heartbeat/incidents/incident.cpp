@@ -21,6 +21,8 @@ using namespace std::chrono_literals;
 constexpr Duration same_within = 1min;
 /// What happened so shortly before and after belongs to it: paths go before verdicts.
 constexpr Duration margin = 3s;
+/// Health names a part of the network so soon after its effects on the nodes.
+constexpr Duration named_within = 5s;
 
 void add_once(std::vector<std::string>& names, const std::string& name) {
     if (std::find(names.begin(), names.end(), name) == names.end()) names.push_back(name);
@@ -28,7 +30,8 @@ void add_once(std::vector<std::string>& names, const std::string& name) {
 
 /// Pre: no earlier fault is added after a later one.
 void add_fault(Incident& incident, const NodeFault& fault) {
-    add_once(incident.nodes, fault.node);
+    if (!fault.node.empty()) add_once(incident.nodes, fault.node);
+    for (const std::string& node : fault.nodes_off) add_once(incident.nodes, node);
     if (severity(fault.verdict) > severity(incident.worst)) incident.worst = fault.verdict;
     if (incident.end) incident.end = fault.end ? std::max(incident.end, fault.end) : std::nullopt;
     incident.faults.push_back(fault);
@@ -58,9 +61,33 @@ bool is_negligible(const Incident& incident) {
            *incident.end - incident.begin < blip_max;
 }
 
+/// Nodes and switches come back one after the other when the cluster has been down.
+bool is_aftermath(const Incident& incident, Wall time) {
+    return std::ranges::any_of(incident.faults, [&](const NodeFault& fault) {
+        return fault.is_of_cluster() && fault.begin <= time && time - *fault.end < same_within;
+    });
+}
+
+void add_network_fault(std::vector<Incident>& all, const NodeFault& fault) {
+    const auto is_same_part = [&](const NodeFault& earlier) {
+        return earlier.part == fault.part && earlier.end &&
+               fault.begin - *earlier.end < same_within;
+    };
+    auto place = std::ranges::find_if(all, [&](const Incident& one) {
+        if (one.end && fault.begin - *one.end >= same_within) return false;
+        return std::chrono::abs(fault.begin - one.begin) < named_within ||
+               is_aftermath(one, fault.begin) || std::ranges::any_of(one.faults, is_same_part);
+    });
+    if (place == all.end())
+        place = all.insert(std::ranges::upper_bound(all, fault.begin, {}, &Incident::begin),
+                           {.begin = fault.begin, .end = fault.begin});
+    add_fault(*place, fault);
+}
+
 /// The later one is no worse, and hits no other node.
 bool is_relapse(const Incident& earlier, const Incident& later) {
     if (!earlier.end || later.begin - *earlier.end >= same_within) return false;
+    if (is_aftermath(earlier, later.begin)) return true;
     // A lossy switch delays the heartbeats of one node after the other.
     if (earlier.worst == later.worst && is_negligible(later)) return true;
     const std::set<std::string> nodes = worst_hit(later);
@@ -106,7 +133,10 @@ bool explains(const Candidate& candidate, const Downtime& downtime) {
         if (has_ended_before(fault, downtime)) continue;
         const bool is_mild = fault.verdict == word(Verdict::degraded) &&
                              downtime.cause != "storage" && downtime.cause != "network";
-        if (fault.node == downtime.node && fault.latest != "rejoined" && !is_mild) return true;
+        const bool is_there = fault.is_of_cluster()
+                                  ? downtime.begin > fault.begin - same_within
+                                  : fault.node == downtime.node || fault.node.empty();
+        if (is_there && fault.latest != "rejoined" && !is_mild) return true;
     }
     if (!candidate.incident->faults.empty()) return false;
     const Downtime& last = candidate.incident->downtimes.back();
@@ -181,8 +211,17 @@ void count_events(const std::vector<Event>& events, std::vector<Incident>& incid
 }  // namespace
 
 std::vector<Incident> incidents_of(const std::vector<Event>& events) {
+    return incidents_of(faults_of(events), downtimes_of(events), events);
+}
+
+std::vector<Incident> incidents_of(std::vector<NodeFault> faults,
+                                   const std::vector<Downtime>& downtimes,
+                                   const std::vector<Event>& events) {
+    std::vector<NodeFault> of_network;
+    std::ranges::copy_if(faults, std::back_inserter(of_network), &NodeFault::is_of_network);
+    std::erase_if(faults, [](const NodeFault& fault) { return fault.is_of_network(); });
     std::vector<Incident> all;
-    for (Incident& episode : episodes_of(faults_of(events))) {
+    for (Incident& episode : episodes_of(faults)) {
         if (!all.empty() &&
             (is_relapse(all.back(), episode) || id_of(all.back()) == id_of(episode))) {
             for (const NodeFault& fault : episode.faults) add_fault(all.back(), fault);
@@ -191,7 +230,8 @@ std::vector<Incident> incidents_of(const std::vector<Event>& events) {
         }
     }
     std::erase_if(all, is_negligible);
-    all = with_downtimes(std::move(all), downtimes_of(events));
+    for (const NodeFault& fault : of_network) add_network_fault(all, fault);
+    all = with_downtimes(std::move(all), downtimes);
     count_events(events, all);
     for (Incident& one : all) {
         if (!one.faults.empty())
@@ -200,8 +240,8 @@ std::vector<Incident> incidents_of(const std::vector<Event>& events) {
     return all;
 }
 
-std::optional<Incident> find_incident(const std::vector<Event>& events, const std::string& id) {
-    const std::vector<Incident> all = incidents_of(events);
+std::optional<Incident> find_incident(const std::vector<Incident>& all,
+                                      const std::vector<Event>& events, const std::string& id) {
     if (id.empty() && !all.empty()) return all.back();
     const std::set<std::string> chain = chained_ids(events, id);
     const Incident* worst = nullptr;

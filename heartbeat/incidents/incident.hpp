@@ -30,9 +30,16 @@ struct Incident {
 /// Two that begin in the same second are merged, so that ids are unique.
 std::vector<Incident> incidents_of(const std::vector<Event>& events);
 
-/// The newest if `id` is empty. Release 0.3 named an incident after late heartbeats up to a minute
-/// before it; such an id finds the worst incident that followed them.
-std::optional<Incident> find_incident(const std::vector<Event>& events, const std::string& id);
+/// The same for faults and downtimes from any source, each in the order of their begins. A fault of
+/// the network joins only what began with it, or an earlier fault of the same part.
+std::vector<Incident> incidents_of(std::vector<NodeFault> faults,
+                                   const std::vector<Downtime>& downtimes,
+                                   const std::vector<Event>& events);
+
+/// One of `all`; the newest if `id` is empty. Release 0.3 named an incident after late heartbeats
+/// up to a minute before it; such an id finds the worst incident that followed them.
+std::optional<Incident> find_incident(const std::vector<Incident>& all,
+                                      const std::vector<Event>& events, const std::string& id);
 
 /// "20261219-215718": by when it began.
 std::string id_of(const Incident& incident);

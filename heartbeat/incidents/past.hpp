@@ -41,6 +41,7 @@ struct Past {
     /// From then on `vms` comes from the cluster's history, and this node has missed nothing.
     std::optional<Wall> shared_since{};
     std::vector<Wall> unmeasured{};             ///< all nodes have missed the time before each
+    std::optional<Wall> away_since{};           ///< this node is cut off now; for the caller to add
     std::vector<std::string> without_device{};  ///< nodes, as of now; for the caller to add
 };
 

@@ -1,6 +1,6 @@
 #include "heartbeat/incidents/vm_availability.hpp"
 
-#include "heartbeat/incidents/downtime.hpp"
+#include "heartbeat/incidents/account.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -9,9 +9,6 @@
 
 namespace inquest::incidents {
 namespace {
-
-/// Two marks of a downtime that begin so close together are two measurements of it.
-constexpr Duration same_downtime_within = std::chrono::seconds(1);
 
 struct RoleHistory {
     bool is_wanted = false;
@@ -86,27 +83,9 @@ std::vector<VmAvailability> with_shares(const std::map<std::string, VmAvailabili
     return all;
 }
 
-/// Each VM's states in the order of time. The last one has its newest name.
-using VmStates = std::map<std::uint64_t, std::vector<VmMark>>;
-
-VmStates states_in(const VmHistory& history, Wall now) {
-    VmStates all;
-    for (const auto* one : history.counted(now)) {
-        const VmMark& mark = one->second.mark;
-        std::vector<VmMark>& states = all[mark.vm];
-        if (!states.empty() && states.back().is_down() && mark.is_down() &&
-            mark.since - states.back().since < same_downtime_within)
-            states.pop_back();
-        while (!states.empty() && states.back().since >= mark.since) states.pop_back();
-        if (states.empty() || states.back().state != mark.state) states.push_back(mark);
-        states.back().name = mark.name;
-    }
-    return all;
-}
-
 /// What this node's events say of the time before `origin`, under the VMs' newest names.
 std::map<std::string, VmAvailability> before_history(const VmHistory& history,
-                                                     const VmStates& states,
+                                                     const Account::VmStates& states,
                                                      const std::vector<Event>& events, Wall begin,
                                                      Wall origin) {
     const std::vector<Event> early(
@@ -156,7 +135,8 @@ std::vector<VmAvailability> shared_availability(const VmHistory& history,
                                                 const std::vector<Event>& events, Wall begin,
                                                 Wall end) {
     const Wall origin = history.begin_time(end).value_or(end);
-    const VmStates all = states_in(history, end);
+    const Account account(history, end);
+    const Account::VmStates& all = account.vm_states();
     auto by_name = before_history(history, all, events, begin, origin);
     std::set<std::string> guarded;
     for (const auto& [id, states] : all) {

@@ -1,5 +1,7 @@
 #include "heartbeat/incidents/vm_history.hpp"
 
+#include "heartbeat/base/printable.hpp"
+
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -16,6 +18,20 @@ constexpr std::size_t history_line_bytes_max = 700;
 /// Clocks that differ by less are taken for the same.
 constexpr Duration history_skew_max = std::chrono::minutes(2);
 constexpr const char* gap_end_name = "gap";
+constexpr std::size_t note_bytes_max = 500;
+
+using NoteKind = HistoryNote::Kind;
+
+std::string note_head(NoteKind kind, const std::string& subject) {
+    return fmt::format("\t{}\t{}\t", static_cast<char>(kind), mask_controls(subject));
+}
+
+/// It looks like the mark of a VM that is not guarded, which release 0.5 passes on and ignores.
+VmMark mark_of(const HistoryNote& note) {
+    const std::string head = note_head(note.kind, note.subject);
+    const std::string text = head + note.state + '\t' + mask_controls(note.detail);
+    return {history_hash(head), text.substr(0, note_bytes_max), "unguarded", note.since};
+}
 
 std::string mark_text(std::uint64_t key, const VmHistory::Record& record) {
     const VmMark& mark = record.mark;
@@ -37,6 +53,15 @@ std::uint64_t history_hash(std::string_view bytes) {
     std::uint64_t hash = 0xcbf29ce484222325;
     for (const char byte : bytes) hash = (hash ^ static_cast<unsigned char>(byte)) * 0x100000001b3U;
     return hash;
+}
+
+std::optional<HistoryNote> note_in(const VmMark& mark) {
+    if (mark.name.size() < 3 || mark.name[0] != '\t' || mark.is_wanted()) return std::nullopt;
+    HistoryNote note{.kind = static_cast<NoteKind>(mark.name[1]), .since = mark.since};
+    std::istringstream fields(mark.name.substr(3));
+    for (std::string* field : {&note.subject, &note.state, &note.detail})
+        std::getline(fields, *field, '\t');
+    return note;
 }
 
 std::string history_line(std::uint64_t key, const VmHistory::Record& record) {
@@ -78,19 +103,80 @@ const VmMark& VmHistory::append(const VmMark& mark, Wall now) {
     return added.mark;
 }
 
+void VmHistory::record_own(const HistoryNote& note, Wall now) {
+    const VmMark mark = mark_of(note);
+    const auto found = std::find_if(records_.rbegin(), records_.rend(),
+                                    [&](const auto& one) { return one.second.mark.vm == mark.vm; });
+    const auto last = found == records_.rend() ? std::nullopt : note_in(found->second.mark);
+    if (records_.empty() || (last && last->state == note.state)) return;
+    // A run that never had a quorum does not date the node's absence.
+    const bool had_quorum = last && (last->state == "present" || last->state == "isolated");
+    if (note.kind == NoteKind::presence && note.state != "present" && !had_quorum) return;
+    append(mark, now);
+    trim();
+}
+
 /// If the newest mark does not count, a new one shows all readers where this clock stands.
 void VmHistory::mark_begin(const VmSurvey& survey) {
     const auto marks = counted(survey.time);
     if (!marks.empty() && survey.follows_gap)
-        append({0, gap_end_name, "unguarded", survey.time}, survey.time);
+        mark_gap(survey);
     else if (marks.empty() || marks.back()->first != records_.rbegin()->first)
         append({0, "-", "unguarded", survey.time}, survey.time);
 }
 
+/// The VMs that ran before the gap are in doubt, until a survey shows what has become of them.
+void VmHistory::mark_gap(const VmSurvey& survey) {
+    Latest latest;
+    std::optional<Wall> away;
+    for (const auto* one : counted(survey.time)) {
+        latest[one->second.mark.vm] = &one->second.mark;
+        const auto note = note_in(one->second.mark);
+        if (!note || note->kind != NoteKind::presence || note->subject != survey.node) continue;
+        away = note->state == "present" ? std::nullopt : std::optional(away.value_or(note->since));
+    }
+    if (!away || *away > survey.time) {
+        append({0, gap_end_name, "unguarded", survey.time}, survey.time);
+        return;
+    }
+    append(mark_of({NoteKind::gap, "", wall_text(*away), "", survey.time}), survey.time);
+    for (const auto& [vm, last] : latest) {
+        if (last->state == "running")
+            append({vm, last->name, "unknown", std::max(last->since, *away)}, survey.time);
+    }
+}
+
+/// Returns the VMs that have been halted, or that run in another epoch.
+std::set<std::uint64_t> VmHistory::record_notes(const VmSurvey& survey, Latest& latest) {
+    std::set<std::uint64_t> halted = survey.halted, told;
+    for (const HistoryNote& note : survey.notes) {
+        const VmMark mark = mark_of(note);
+        const VmMark*& last = latest[mark.vm];
+        told.insert(mark.vm);
+        if (last != nullptr && last->name == mark.name) continue;
+        if (last != nullptr && note.kind == NoteKind::place) halted.insert(vm_of(note));
+        last = &append(mark, survey.time);
+    }
+    for (const auto& [id, last] : latest) {
+        const auto note = told.contains(id) ? std::nullopt : note_in(*last);
+        if (!note || note->state.empty()) continue;
+        if (note->kind == NoteKind::verdict || note->kind == NoteKind::part)
+            append(mark_of({note->kind, note->subject, "", "", survey.time}), survey.time);
+    }
+    return halted;
+}
+
 void VmHistory::record(const VmSurvey& survey) {
     mark_begin(survey);
-    std::map<std::uint64_t, const VmMark*> latest;
+    Latest latest;
     for (const auto* one : counted(survey.time)) latest[one->second.mark.vm] = &one->second.mark;
+    const std::set<std::uint64_t> halted = record_notes(survey, latest);
+    const VmMark* const gap = latest[history_hash(note_head(NoteKind::gap, ""))];
+    // The coordinator has not seen the begin of such a downtime, so its own figures do not count.
+    const auto spans_gap = [&](const VmMark* last) {
+        return last != nullptr && gap != nullptr && last->since < gap->since &&
+               (last->state == "unknown" || last->state == "node");
+    };
     const auto add = [&](const VmMark& mark) { latest[mark.vm] = &append(mark, survey.time); };
     const auto withdraw = [&](const VmMark& down) {
         add({down.vm, down.name, "running", down.since});
@@ -101,6 +187,7 @@ void VmHistory::record(const VmSurvey& survey) {
     };
     for (const VmMark& ended : survey.ended) {
         const VmMark* last = latest[ended.vm];
+        if (spans_gap(last)) continue;
         const bool has_length = ended.since < survey.time;
         if (last != nullptr &&
             (has_length ? is_misdated(*last, ended, survey) : last->state == ended.state))
@@ -109,6 +196,13 @@ void VmHistory::record(const VmSurvey& survey) {
     }
     for (VmMark vm : survey.vms) {
         const VmMark* const& last = latest[vm.vm];
+        if (spans_gap(last) && vm.is_down()) vm.state.clear();
+        if (spans_gap(last) && last->state == "unknown") {
+            if (halted.contains(vm.vm))
+                add({vm.vm, vm.name, "node", last->since});
+            else if (vm.state == "running")
+                withdraw(*last);
+        }
         if (last != nullptr && !vm.state.empty() && is_misdated(*last, vm, survey)) withdraw(*last);
         if (vm.state.empty())
             vm.state = last != nullptr && last->is_down() ? last->state : "running";

@@ -1,18 +1,21 @@
 // When each VM ran, was down or was stopped: the one record from which all nodes report.
 //
-// The coordinator adds marks, and the nodes exchange those that they lack (history_exchange.hpp).
-// No mark ever changes, so the order of their arrival does not matter. Nothing decides by them.
+// The coordinator adds marks, some of which carry notes (history_note.hpp), and the nodes exchange
+// those that they lack (history_exchange.hpp). No mark ever changes, so the order of their arrival
+// does not matter. Nothing decides by them.
 //
 // A coordinator overrules only the time that it has lived through. That limits the harm of a wrong
 // clock, and of a node that was cut off.
 #pragma once
 
 #include "heartbeat/base/wall/wall.hpp"
+#include "heartbeat/incidents/history_note.hpp"
 
 #include <cstddef>
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -44,6 +47,9 @@ struct VmSurvey {
         vms{};  ///< all guarded ones; an empty state: it is to run, and may or may not
     Duration watched = Duration::max();  ///< for so long this node has measured without a gap
     bool follows_gap = false;            ///< it has seen no other coordinator measure before it
+    std::string node{};                  ///< the coordinator
+    std::vector<HistoryNote> notes{};    ///< with all verdicts and failed parts, oldest first
+    std::set<std::uint64_t> halted{};    ///< the VMs that certainly did not run a moment ago
 };
 
 class VmHistory {
@@ -61,6 +67,8 @@ class VmHistory {
 
     /// Adds a mark for all that differs from the history.
     void record(const VmSurvey& survey);
+    /// Adds a node's note about itself, if it is news. It never begins a history.
+    void record_own(const HistoryNote& note, Wall now);
     /// Adds the marks of another history's lines, and skips damaged lines.
     void merge(std::string_view lines);
 
@@ -68,7 +76,7 @@ class VmHistory {
     /// The marks that count at `now`, in their order. Those from the future do not, nor those of a
     /// clock that went back, until that clock has run up to the marks before them.
     std::vector<const Records::value_type*> counted(Wall now) const;
-    /// The ends of the times in which no coordinator measured.
+    /// The ends of the times in which no coordinator measured, and whose begin is not known.
     std::vector<Wall> gap_ends(Wall since, Wall now) const;
     /// The sum of all marks' hashes.
     std::uint64_t hash() const { return hash_; }
@@ -81,7 +89,12 @@ class VmHistory {
 
  private:
     const VmMark& append(const VmMark& mark, Wall now);
+    using Latest = std::map<std::uint64_t, const VmMark*>;
+
+    std::optional<HistoryNote> last_note(HistoryNote::Kind kind, const std::string& subject) const;
     void mark_begin(const VmSurvey& survey);
+    void mark_gap(const VmSurvey& survey);
+    std::set<std::uint64_t> record_notes(const VmSurvey& survey, Latest& latest);
     void trim();
 
     std::size_t marks_max_;
@@ -89,6 +102,9 @@ class VmHistory {
     std::uint64_t revision_ = 0;
     std::uint64_t hash_ = 0;
 };
+
+/// Nothing for the mark of a VM.
+std::optional<HistoryNote> note_in(const VmMark& mark);
 
 /// "HASH KEY WRITTEN SINCE VM STATE NAME", with its newline.
 std::string history_line(std::uint64_t key, const VmHistory::Record& record);

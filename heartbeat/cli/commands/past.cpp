@@ -10,6 +10,7 @@
 #include "heartbeat/cli/text/past_text.hpp"
 #include "heartbeat/cli/text/vm_text.hpp"
 #include "heartbeat/config/files.hpp"
+#include "heartbeat/incidents/account.hpp"
 #include "heartbeat/incidents/timeline.hpp"
 
 #include <algorithm>
@@ -56,17 +57,43 @@ Or<Kept> kept(const Command& command, EventTexts texts = EventTexts::dropped) {
     return all;
 }
 
+incidents::VmHistory shared_history(const Command& command) {
+    incidents::VmHistory history;
+    history.merge(
+        files::read_whole(command.run / incidents::vm_history_file, incidents::vm_history_bytes_max)
+            .value_or(""));
+    return history;
+}
+
+/// Pre: `--since` has been accepted.
+Wall period_begin(const Command& command, Wall now) {
+    const auto back = events_request(command).value_or(wire::Request{}).since;
+    return back ? now - *back : Wall{};
+}
+
+/// When this node's absence began, if it has one in that period.
+std::optional<Wall> away_since(const incidents::Account& account, const Kept& all, Wall begin,
+                               Wall end) {
+    if (all.events.empty()) return std::nullopt;
+    const auto away = account.absence(all.events.back().observer, begin, end);
+    return away ? std::optional(away->first.since) : std::nullopt;
+}
+
 /// An incident with all that was kept.
 struct Found {
     Kept kept;
     Incident incident;
+    bool is_partly_missed = false;
 };
 
 /// The one that was asked for; without a name the newest.
 Or<Found> find(const Command& command) {
     Or<Kept> all = kept(command, EventTexts::kept);
     if (!all) return tl::unexpected(all.error());
-    const std::optional<Incident> found = incidents::find_incident(all->events, command.incident);
+    const Wall now = wall_now();
+    const incidents::Account account(shared_history(command), now);
+    const std::optional<Incident> found = incidents::find_incident(
+        account.incidents(all->events, period_begin(command, now)), all->events, command.incident);
     if (!found)
         return tl::unexpected(wire::ErrorReply{
             {"no such incident",
@@ -74,7 +101,9 @@ Or<Found> find(const Command& command) {
                                       : "none is called \"" + command.incident + "\"",
              "see `inquest incident list`"},
             wire::Exit::usage});
-    return Found{std::move(*all), *found};
+    const bool is_partly_missed =
+        away_since(account, *all, found->begin, found->end.value_or(now)).has_value();
+    return Found{std::move(*all), *found, is_partly_missed};
 }
 
 /// An event names a Proxmox guest only by its ID, so the text adds the name that it has today.
@@ -119,8 +148,13 @@ std::vector<std::string> nodes_without_device(const config::HostConfig& host) {
 wire::Exit run_incident_list(const Command& command) {
     const Or<Kept> all = kept(command);
     if (!all) return refused(all.error());
-    const std::vector<Incident> incidents = incidents::incidents_of(all->events);
-    if (!command.json) print(incidents_text(screen_here(), incidents));
+    const Wall now = wall_now();
+    const incidents::Account account(shared_history(command), now);
+    const std::vector<Incident> incidents =
+        account.incidents(all->events, period_begin(command, now));
+    if (!command.json)
+        print(incidents_text(screen_here(), incidents) +
+              away_text(screen_here(), away_since(account, *all, now, now)));
     for (const Incident& one : incidents) {
         if (command.json) print(to_json(one) + "\n");
     }
@@ -136,6 +170,9 @@ wire::Exit run_incident_show(const Command& command) {
     if (!command.json) print(incident_head(screen, incident, guarded, wall_now()));
     for (std::size_t i = 0; i < incident.events; ++i)
         print_event(command, screen, guarded, found->kept.texts[incident.first + i]);
+    if (!command.json && found->is_partly_missed)
+        print(
+            "\nThis node was off or without a quorum meanwhile, and lists only its own events.\n");
     return wire::Exit::healthy;
 }
 
@@ -188,12 +225,12 @@ wire::Exit run_report(const Command& command) {
     std::map<std::string, bool> is_wanted;
     for (const api::Vm& vm : guarded->vms) is_wanted[vm.name] = vm.wanted == TargetRole::running;
     const Wall now = wall_now();
-    const Wall since = period->since ? now - *period->since : Wall{};
+    const Wall since = period_begin(command, now);
     incidents::Past past = incidents::look_back(all->events, now, since);
-    incidents::VmHistory history;
-    history.merge(
-        files::read_whole(command.run / incidents::vm_history_file, incidents::vm_history_bytes_max)
-            .value_or(""));
+    const incidents::VmHistory history = shared_history(command);
+    const incidents::Account account(history, now);
+    past.incidents = account.incidents(all->events, since);
+    past.away_since = away_since(account, *all, now, now);
     if (const auto origin = history.begin_time(now); origin && *origin <= now) {
         past.shared_since = std::max(*origin, since);
         past.unmeasured = history.gap_ends(since, now);

@@ -146,6 +146,14 @@ std::string availability_text(const Screen& screen, const Past& past) {
 
 }  // namespace
 
+std::string away_text(const Screen& screen, std::optional<Wall> since) {
+    if (!since) return "";
+    return paragraph("",
+                     "This node has been off or without a quorum since " + wall_phrase(*since) +
+                         ". It learns what has happened meanwhile when it is back in the cluster.",
+                     screen.width);
+}
+
 std::string incident_head(const Screen& screen, const incidents::Incident& incident,
                           const api::Vms& guarded, Wall now) {
     const std::string head = id_of(incident) + "  " + clean(headline(incident)) + "\n\n";
@@ -178,9 +186,10 @@ std::string incidents_text(const Screen& screen,
 
 std::string report_text(const Screen& screen, const Past& past, std::optional<Duration> limit) {
     return "From " + wall_phrase(past.begin) + " to " + wall_phrase(past.end) + ", " +
-           format_duration(past.end - past.begin) +
-           ", as this node saw it: " + count(past.incidents.size(), "incident.", "incidents.") +
-           "\n\n" + availability_text(screen, past) + failovers_text(screen, past) + "\n" +
+           format_duration(past.end - past.begin) + ": " +
+           count(past.incidents.size(), "incident.", "incidents.") + "\n" +
+           away_text(screen, past.away_since) + "\n" + availability_text(screen, past) +
+           "The rest is what this node saw itself.\n\n" + failovers_text(screen, past) + "\n" +
            closest_text(screen, past, limit) + "\n" + paths_text(screen, past) + "\n" +
            gaps_text(screen, past);
 }

@@ -13,6 +13,9 @@ namespace inquest::cli {
 
 std::string incidents_text(const Screen& screen, const std::vector<incidents::Incident>& incidents);
 
+/// Empty unless this node is cut off from the cluster's history.
+std::string away_text(const Screen& screen, std::optional<Wall> since);
+
 /// Its headline, and a row for each downtime.
 std::string incident_head(const Screen& screen, const incidents::Incident& incident,
                           const api::Vms& guarded, Wall now);

@@ -75,9 +75,9 @@ void FindingExchange::begin_round(const ReplyContext& k) {
             try {
                 api::Findings known = findings();
                 if (looks) known.machine = health::machine_findings(run, paths.node);
-                const api::HostReport report =
-                    health::assess({status(), vms(), paths, known}).report;
-                *round = {known.machine, report.onsets, health::report_text(report)};
+                const health::Assessment found = health::assess({status(), vms(), paths, known});
+                *round = {known.machine, found.report.onsets, health::report_text(found.report),
+                          found.failed_parts};
             } catch (const std::exception&) {
                 round->report.clear();
             }

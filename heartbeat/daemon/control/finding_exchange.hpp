@@ -8,6 +8,7 @@
 #include "heartbeat/daemon/control/control.hpp"
 #include "heartbeat/daemon/control/reply_context.hpp"
 #include "heartbeat/daemon/membership/membership.hpp"
+#include "heartbeat/health/assess.hpp"
 
 #include <cstdint>
 #include <filesystem>
@@ -36,6 +37,8 @@ class FindingExchange {
 
     LongReply findings_reply() const;
     std::string take_check(const std::string& report);
+    /// Of the last assessment.
+    const std::vector<health::FailedPart>& failed_parts() const { return last_->failed_parts; }
 
  private:
     /// The result of one assessment.
@@ -43,6 +46,7 @@ class FindingExchange {
         std::vector<api::Finding> machine;
         std::vector<api::Onset> onsets;
         std::string report;  ///< empty: the assessment has failed
+        std::vector<health::FailedPart> failed_parts;
     };
 
     void follow_peers(const ReplyContext& k);

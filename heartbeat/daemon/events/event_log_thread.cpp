@@ -44,9 +44,11 @@ std::thread begin_without_signals(const std::function<void()>& work) {
 
 }  // namespace
 
-EventLogThread::EventLogThread(std::filesystem::path state, std::filesystem::path run,
-                               reboot_reason::RunRecord record, Sink sink)
-    : state_(std::move(state)),
+EventLogThread::EventLogThread(std::string node, std::filesystem::path state,
+                               std::filesystem::path run, reboot_reason::RunRecord record,
+                               Sink sink)
+    : node_(std::move(node)),
+      state_(std::move(state)),
       run_(std::move(run)),
       record_(std::move(record)),
       sink_(std::move(sink)),
@@ -100,9 +102,11 @@ void EventLogThread::put(Note note) {
 // ---------------------------------------------------------------------
 
 void EventLogThread::run() {
+    const std::optional<reboot_reason::RunRecord> last_run = newest_run(state_);
     note_alive();
     save(steady_clock::now());
     HistoryReplica history(state_, run_);
+    if (last_run) history.take({.notes = {absence_after(*last_run)}, .time = wall_now()});
     for (;;) {
         wait(next_duty());
         const bool last = ending_;
@@ -121,6 +125,13 @@ void EventLogThread::run() {
     history.save();
     event_log_.close();
     if (signal_ != 0) note_ending(reboot_reason::Word::left);
+}
+
+incidents::HistoryNote EventLogThread::absence_after(const reboot_reason::RunRecord& last) const {
+    const bool was_off =
+        last.boot_id != record_.boot_id && last.ending.word == reboot_reason::Word::running;
+    return {incidents::HistoryNote::Kind::presence, node_, was_off ? "off" : "left", "",
+            last.alive};
 }
 
 void EventLogThread::begin_record() {
@@ -181,6 +192,9 @@ void EventLogThread::save(Moment now) {
     save_at_ = event_log_.unsaved() == 0 ? Moment::max() : now + retry_time;
     if (const auto line = event_log_.take_set_aside()) {
         sink_(Remark{Level::warning, *line});
+        const Transition repair{
+            .observer = node_, .peer = node_, .to = "repaired", .reason = *line};
+        take({.kind = Note::Kind::event, .event = {repair, wall_now(), "event-log"}});
     }
     report_health();
 }

@@ -54,7 +54,7 @@ class EventLogThread {
     /// Runs on the event log's thread. It must only post its argument to the event loop.
     using Sink = std::function<void(EventLogOutput)>;
 
-    EventLogThread(std::filesystem::path state, std::filesystem::path run,
+    EventLogThread(std::string node, std::filesystem::path state, std::filesystem::path run,
                    reboot_reason::RunRecord record, Sink sink);
     /// Writes what is left, closes the file and ends the thread. Takes as long as the disk does.
     ~EventLogThread();
@@ -91,6 +91,7 @@ class EventLogThread {
     void put(Note note);
     void run();
     void begin_record();
+    incidents::HistoryNote absence_after(const reboot_reason::RunRecord& last) const;
     void wait(Moment until) const;
     Moment next_duty() const;
     void take_notes();
@@ -102,6 +103,7 @@ class EventLogThread {
     void note_ending(reboot_reason::Word word);
     void complain(const std::error_code& error);
 
+    std::string node_;
     std::filesystem::path state_;
     std::filesystem::path run_;
     reboot_reason::RunRecord record_;

@@ -32,9 +32,15 @@ std::vector<HistoryMessage> HistoryReplica::take(const HistoryRound& round) {
             outbox_.push_back({message.peer, std::move(answer)});
     }
     if (round.survey) history_.record(*round.survey);
+    const std::uint64_t revision = history_.revision();
+    for (const incidents::HistoryNote& note : round.notes) history_.record_own(note, round.time);
+    // A node without a quorum may be reset at any moment.
+    if (revision != history_.revision()) save_at_ = Moment::min();
     const bool has_turn = round.offer_to != no_member_id;
     if (has_turn && outbox_.empty()) outbox_.push_back({round.offer_to, history_offer(history_)});
-    if ((has_turn || round.survey) && public_revision_ != history_.revision()) publish();
+    if ((has_turn || round.survey || !round.notes.empty()) &&
+        public_revision_ != history_.revision())
+        publish();
     const Moment now = std::chrono::steady_clock::now();
     if (saved_revision_ != history_.revision())
         save_at_ = std::min(save_at_, now + history_save_delay);

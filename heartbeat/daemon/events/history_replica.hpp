@@ -1,4 +1,4 @@
-// This node's copy of the VMs' history: its files, and its messages to the peers.
+// This node's copy of the cluster's history: its files, and its messages to the peers.
 // Only the event log's thread uses it, so it delays no heartbeat and no entry of the ledger.
 #pragma once
 
@@ -25,6 +25,8 @@ struct HistoryRound {
     std::optional<incidents::VmSurvey> survey{};  ///< only the coordinator has one
     std::vector<HistoryMessage> received{};
     MemberId offer_to = no_member_id;
+    std::vector<incidents::HistoryNote> notes{};  ///< of this node about itself
+    Wall time{};                                  ///< for those notes
 };
 
 class HistoryReplica {

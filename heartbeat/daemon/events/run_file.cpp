@@ -58,10 +58,8 @@ void catch_fatal(int signal) {
 void set_aside(const path& state, const reboot_reason::RunRecord& record) {
     const path newest = state / reboot_reason::run_file;
     const path earlier = state / reboot_reason::earlier_run_file;
-    const auto text = files::read_start(newest, reboot_reason::record_bytes + 1);
-    if (!text) return;
-    const auto last = reboot_reason::parse_record(*text);
-    if (!last) return;  // damaged: it says nothing to anybody
+    const auto last = newest_run(state);
+    if (!last) return;
     if (last->boot_id == record.boot_id) {
         ::rename(newest.c_str(), earlier.c_str());
     } else if (::rename(newest.c_str(), (state / reboot_reason::last_boot_file).c_str()) == 0) {
@@ -80,6 +78,13 @@ Result<Descriptor> make(const path& file, const std::string& text) {
 }
 
 }  // namespace
+
+std::optional<reboot_reason::RunRecord> newest_run(const path& state) {
+    const auto text =
+        files::read_start(state / reboot_reason::run_file, reboot_reason::record_bytes + 1);
+    const auto record = reboot_reason::parse_record(text.value_or(""));
+    return record ? std::optional(*record) : std::nullopt;
+}
 
 void publish_run_records(const path& state, const path& run) {
     constexpr std::array names{reboot_reason::last_boot_file, reboot_reason::earlier_run_file,

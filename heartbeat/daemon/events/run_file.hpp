@@ -11,6 +11,7 @@
 #include "heartbeat/reboot_reason/run_record.hpp"
 
 #include <filesystem>
+#include <optional>
 
 namespace inquest::daemon {
 
@@ -23,6 +24,9 @@ void report_fatal_signals_to(int line);
 
 /// Copies the records to the folder `run`, where every user can read them. A failure leaves none.
 void publish_run_records(const std::filesystem::path& state, const std::filesystem::path& run);
+
+/// The record of the run before this one, until RunFile::begin() has put it aside.
+std::optional<reboot_reason::RunRecord> newest_run(const std::filesystem::path& state);
 
 class RunFile {
  public:

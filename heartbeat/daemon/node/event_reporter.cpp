@@ -70,6 +70,8 @@ EventReporter::EventReporter(const Parts& parts)
 void EventReporter::report(const Transition& transition, const Clocks& clocks) {
     const auto flaps = history_.heed(transition, clocks);
     ++count_;
+    if (transition.kind == Transition::Kind::verdict || transition.kind == Transition::Kind::agreed)
+        recent_.push_back(transition);
     journal_.log(level_of(transition), transition);
     LoggedEvent event{transition, wall_of(transition.when, clocks)};
     add_failure_domain(event.transition, config_.cluster);

@@ -23,6 +23,8 @@
 #include <map>
 #include <string>
 #include <string_view>
+#include <utility>
+#include <vector>
 
 namespace inquest::daemon {
 
@@ -51,6 +53,8 @@ class EventReporter {
     void report_downtime(const guests::DowntimeMeter::Change& change, const Clocks& clocks);
     void tick(const Clocks& clocks);
 
+    /// The verdicts and entries since the last call, for the cluster's history.
+    std::vector<Transition> take_recent() { return std::exchange(recent_, {}); }
     /// Of the transitions since the start.
     std::uint64_t count() const { return count_; }
     const PathHistory& history() const { return history_; }
@@ -76,6 +80,7 @@ class EventReporter {
     const Links& links_;
     PathHistory history_;
     std::uint64_t count_ = 0;
+    std::vector<Transition> recent_;
     PathHealth path_health_;
     Instant sample_due_;
     std::map<std::string, FinalLog> final_log_;  ///< the newest, by the peer's name

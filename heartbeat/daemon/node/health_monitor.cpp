@@ -13,8 +13,9 @@ namespace inquest::daemon {
 
 void HealthMonitor::check(const Clocks& clocks) {
     report_storage(clocks);
+    history_.take(events_.take_recent(), exchange_.failed_parts(), clocks);
     measure_downtime(clocks);
-    history_.exchange(clocks.now);
+    history_.exchange(clocks);
     if (clocks.now < health_due_) return;
     health_due_ = clocks.now + std::chrono::seconds(1);
     membership_.tick(
@@ -140,6 +141,7 @@ void HealthMonitor::report_outages(const AgreementRunner& runner, const Clocks& 
         outages_.update_from(agreement.state(), runner.vm_view(), agreement.vm_hosts(), clocks.now,
                              clocks.realtime / std::chrono::seconds(1),
                              agreement.coordinator() != no_member_id && core_.has_lease());
+    downtime_.excuse(outages_.in_start_order(), clocks.now);
     const std::string& self = core_.name();
     for (const guests::OutageWatch::Change& change : changes) {
         const bool is_down = change.kind == guests::OutageWatch::Change::Kind::down;

@@ -66,6 +66,15 @@ TEST_CASE(
     CHECK(scene.pass(10s, 1, State::running) == Texts{"running node 2400"});
 }
 
+TEST_CASE("downtime: the copy that a broken migration leaves is no sign of life") {
+    Scene scene;
+    scene.told.told.state.vms.vm(uuid(1))->destination = id(1);
+    CHECK(scene.pass(500ms, 1, State::stopping).empty());
+    CHECK(scene.pass(9500ms).empty());
+    scene.fence_n3();
+    CHECK(scene.pass(300ms) == Texts{"down node 10100"});
+}
+
 TEST_CASE("downtime: the wait for the leases from before a recovery is no failed start") {
     Scene scene;
     scene.meter = {};
@@ -144,6 +153,37 @@ TEST_CASE("downtime: a guest without any network is down for the report, and giv
     host.age = 1min;
     scene.meter.take_unreachable({host});
     CHECK(current().state == "running");
+}
+
+TEST_CASE("downtime: a pause is no failed start, also if this daemon never saw the VM run") {
+    Scene scene;
+    scene.meter = {};
+    CHECK(scene.pass(90s, 3, State::paused) == Texts{"down pause 60000"});
+    CHECK(scene.pass(1s, 3, State::running) == Texts{"running pause 90000"});
+}
+
+TEST_CASE("downtime: a VM that has run while this node had no quorum was not down") {
+    Scene scene;
+    scene.now += 95s;
+    scene.view.take(id(3),
+                    {.incarnation = Incarnation(4),
+                     .ready = true,
+                     .vms = {{uuid(1), scene.told.vm(1).epoch, State::running}}},
+                    scene.now);
+    scene.now += 30s;
+    scene.fence_n3();
+    scene.told.accept(given(1, 1, 2));
+    CHECK(scene.pass(6s, 1, State::starting) == Texts{"down node 30100"});
+}
+
+TEST_CASE("downtime: a start that waits for its turn is not late") {
+    Scene scene;
+    scene.meter = {};
+    scene.told.told.state.vms.vm(uuid(1))->owner.reset();
+    CHECK(scene.pass(50s).empty());
+    scene.meter.excuse({uuid(1)}, scene.now);
+    CHECK(scene.pass(50s).empty());
+    CHECK(scene.pass(20s) == Texts{"down start 60000"});
 }
 
 TEST_CASE("downtime: an end that this node has missed is an upper bound") {

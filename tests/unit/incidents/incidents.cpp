@@ -172,9 +172,10 @@ TEST_SUITE("incidents") {
                                         verdict(120s, "n2", "degraded"),
                                         verdict(121s, "n2", "alive"), verdict(170s, "n3", "lost")};
         for (const char* id : {"20261220-000200", "20261220-000250", ""})
-            CHECK(id_of(find_incident(events, id).value()) == "20261220-000250");
+            CHECK(id_of(find_incident(incidents_of(events), events, id).value()) ==
+                  "20261220-000250");
         for (const char* id : {"20261220-000000", "20261220-000230"})
-            CHECK_FALSE(find_incident(events, id).has_value());
+            CHECK_FALSE(find_incident(incidents_of(events), events, id).has_value());
     }
 
     TEST_CASE("a path that never came back is not blamed for later faults") {
