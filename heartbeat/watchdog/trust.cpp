@@ -59,7 +59,7 @@ std::optional<std::string> why_no_reset_is_certain(const std::filesystem::path& 
 }
 
 std::optional<std::string> doubt_about(WatchdogKind kind, const std::filesystem::path& root) {
-    if (is_softdog(kind, root)) return "softdog depends on the kernel that it must reset";
+    if (is_softdog(kind, root)) return softdog_doubt;
     if (kind == WatchdogKind::shared) return "watchdog-mux times its clients by the wall clock";
     return why_no_reset_is_certain(root);
 }

@@ -16,6 +16,8 @@ namespace inquest::watchdog {
 /// its watchdog, its guests run on afterwards. A file that cannot be read is such a reason.
 std::optional<std::string> why_no_reset_is_certain(const std::filesystem::path& root = "/");
 
+inline constexpr const char* softdog_doubt = "softdog depends on the kernel that it must reset";
+
 /// The same for a watchdog of this kind on this machine. `trusted_because` overrules it.
 std::optional<std::string> doubt_about(WatchdogKind kind, const std::filesystem::path& root = "/");
 

@@ -120,7 +120,6 @@ json managed_problem(const std::filesystem::path& run) {
 
 json check(const std::filesystem::path& etc, const std::filesystem::path& run,
            const std::string& peers) {
-    const config::HostConfig host = read_host(etc);
     const auto move_option = files::read_start(run / move_option_file);
     const MigrationRoute way = route(etc, move_option.value_or(default_migration_uri));
     const bool has_uri = way.uri != default_migration_uri || config::migration_uri(etc);
@@ -131,7 +130,10 @@ json check(const std::filesystem::path& etc, const std::filesystem::path& run,
     result["setup"] = way.is_managed ? "managed" : own ? "own" : "none";
     result["own"] = own.value_or("");
     result["guard"] = move_option.has_value();
-    result["peers"] = test_peers(host, way, way.is_managed || own ? peers : "");
+    // Setup asks before the host has its files, and names no peer then.
+    const bool has_tests =
+        (way.is_managed || own) && peers.find_first_not_of(',') != std::string::npos;
+    result["peers"] = has_tests ? test_peers(read_host(etc), way, peers) : json::array();
     return result;
 }
 

@@ -87,6 +87,12 @@ void note_dead_lock(const Context& context, const Survey& cluster, const std::st
     }
 }
 
+/// The chain that the guest has, or will get.
+std::optional<Error> install_chain_of(const Guest& guest) {
+    const std::string script = value_of(guest.settings, "hookscript");
+    return install_chain(chained_script(script) ? script : hook_with(script).value_or(""));
+}
+
 }  // namespace
 
 std::optional<Error> set_keys(const Survey& cluster, const std::string& id,
@@ -120,9 +126,7 @@ vmguard::HookState keep_refusals(const Context& context) {
             context.with_survey([&](const Survey& cluster) { return cluster.guest(id); });
         error = add_assertion(id, guest);
         // A migration may arrive as soon as the guest's node has chained the user's script.
-        const std::string script = value_of(guest.settings, "hookscript");
-        if (!error)
-            error = install_chain(chained_script(script) ? script : hook_with(script).value_or(""));
+        if (!error) error = install_chain_of(guest);
     }
     if (!error) return {};
     return {vmguard::HookState::Status::failed, error->message};
@@ -135,8 +139,7 @@ std::optional<Error> secure(Context& context, const std::string& id) {
     if (auto error = add_assertion(id, cluster->guest(id))) return error;
     const Guest& guest = cluster->guest(id);
     if (guest.node != cluster->self) return std::nullopt;
-    if (auto error = install_chain(hook_with(value_of(guest.settings, "hookscript")).value_or("")))
-        return error;
+    if (auto error = install_chain_of(guest)) return error;
     if (is_destroyed(context, *cluster, id)) return Error{"a new VM has taken its ID"};
     if (unguard_if_untagged(context, *cluster, id)) return std::nullopt;
     auto error = protect(*cluster, id, settings_to_protect(guest));

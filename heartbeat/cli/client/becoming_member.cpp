@@ -143,7 +143,7 @@ wire::Exit become_member(const Command& command, const std::string& uuid) {
         checks = member_checks(*ledger, *status, INQUEST_VERSION);
         const MemberCheck* missing = first_missing(checks);
         if (missing == nullptr && verdict(checks) == wire::Exit::healthy) break;
-        if (missing != nullptr || !has_dead_path(*status)) dead_path.renew();
+        if (missing != nullptr || !has_dead_path_or_peer(*status)) dead_path.renew();
         if (dead_path.left() <= Duration::zero()) break;
         blocked = (missing == nullptr ? "the paths that do not work yet" : missing->what) +
                   shortcomings(checks);

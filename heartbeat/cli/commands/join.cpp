@@ -189,8 +189,9 @@ wire::Exit begin_join(const Command& command, const wire::JoinToken& token) {
     NodeFiles files = files_of(token, *devices);
     if (const auto error = complaints_of(files))
         return refused(not_joined, error->message,
-                       "give this node the addresses that it was invited with, or invite it again "
-                       "with those that it has");
+                       "that is the token of " + token.cluster.member(token.member)->name +
+                           ": if this is another node, use its own token; otherwise give it the "
+                           "addresses that it was invited with, or invite it again");
     if (begins_again) {
         Waiting waiting(command.life.timeout);
         if (const auto stopped = stop_daemon(folders(command), waiting); !stopped)

@@ -50,10 +50,7 @@ class Rounds {
         mend_outdated_passwords();
         drop_swapped_bmcs();
         for (PlannedNode& node : plan_.nodes) set_bmc(node);
-        for (const PlannedNode& node : plan_.nodes) {
-            tell("Setting up the services of " + node.name() + "...");
-            take(node, "services");
-        }
+        if (!changes_only_bmcs(plan_)) set_services();
         for (const PlannedNode& node : plan_.nodes) take(node, "levels");
         set_messages();
         if (plan_.is_for_one_node) complete_this_node();
@@ -179,7 +176,7 @@ class Rounds {
     void finish_witness() {
         take(first(), "bmc");
         set_messages();
-        tell(witness_ready);
+        conclude_on_witness(session_);
     }
 
     /// A token fills half a console, and scrolls away. Its copy lasts until the next boot.
@@ -240,8 +237,12 @@ class Rounds {
         return answers;
     }
 
+    const std::string& tester_of(const PlannedNode& node) const {
+        return (&node == &first() ? plan_.nodes.back() : first()).name();
+    }
+
     bool bmc_works(const PlannedNode& node) const {
-        const std::string& tester = (&node == &first() ? plan_.nodes.back() : first()).name();
+        const std::string& tester = tester_of(node);
         tell("Asking the BMC of " + node.name() + " for its power state, from " + tester + "...");
         remote::Outcome outcome =
             nodes_.attempt(tester, part_call(nodes_.command, "try-bmc", bmc_answers(node)));
@@ -298,6 +299,16 @@ class Rounds {
                 nodes_.take(other.name(), "take-password", bmc_answers(node));
         }
         nodes_.take(node.name(), "bmc", bmc_answers(node));
+        // A BMC that does not answer its own host is stored without its cipher suite and timeout.
+        if (node.gets_bmc() && !plan_.is_for_one_node)
+            nodes_.take(tester_of(node), "other-bmcs", {{"plan.node", node.name()}});
+    }
+
+    void set_services() const {
+        for (const PlannedNode& node : plan_.nodes) {
+            tell("Setting up the services of " + node.name() + "...");
+            take(node, "services");
+        }
     }
 
     bool test_message_is_sent() const {

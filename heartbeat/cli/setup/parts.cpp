@@ -2,6 +2,7 @@
 
 #include "heartbeat/base/files/reading.hpp"
 #include "heartbeat/base/files/try_lock.hpp"
+#include "heartbeat/base/wall/wall.hpp"
 #include "heartbeat/cli/client/becoming_member.hpp"
 #include "heartbeat/cli/client/daemon_process.hpp"
 #include "heartbeat/cli/client/terminal.hpp"
@@ -169,11 +170,15 @@ void set_policy_and_arm(const Session& session) {
     arm_cluster(session);
 }
 
-/// Empty once the watchdogs are open, and the list has only what the configuration causes.
+/// Empty once the watchdogs are open, and the list has only what the configuration causes or what
+/// is older than this run.
 std::string unsettled(const Session& session) {
     const health::Survey survey = must(health::survey(session.command.run));
     const bool needs_bmcs = !bmc_loss_warnings(session.host(), survey.status).empty();
+    const Wall now = parse_wall(survey.list.time).value_or(Wall{});
+    const Duration patience = Waiting(session.command.life.timeout).left();
     for (const api::Item& item : survey.list.findings) {
+        if (now - parse_wall(item.since).value_or(now) > patience) continue;
         if (!needs_bmcs || !health::has_code(item, "power-cut-no-failover"))
             return "this to end: " + item.what;
     }
@@ -187,7 +192,7 @@ std::string unsettled(const Session& session) {
 
 void show_result(const Session& session) {
     if (session.state().armed == Armed::no) return conclude_unarmed(session);
-    Waiting waiting(session.command.life.timeout);
+    Waiting waiting(needs_repair(session.status()) ? "5s" : session.command.life.timeout);
     std::string awaited = session.has_answer("plan.settle") ? unsettled(session) : "";
     while (!awaited.empty() && waiting.goes_on(awaited)) awaited = unsettled(session);
     const api::Vms vms = session.vms();

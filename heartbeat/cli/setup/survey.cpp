@@ -63,10 +63,7 @@ void add_features(const Command& command, Facts& facts) {
     auto& features = facts.features;
     features["announce_panics"] = config::netconsole_port(command.etc).has_value();
     if (has_ceph_configuration()) features["ceph"] = features["ceph_timers"] = false;
-    // Only a member has a report. The step keeps an administrator's own TLS in any case.
-    const bool is_bare_libvirt = facts.id == 0 && !proxmox::is_installed();
-    const std::string migration =
-        is_bare_libvirt ? "none" : text_of(migration_report(command), "setup");
+    const std::string migration = text_of(migration_report(command), "setup");
     if (!migration.empty() && migration != "own") features["live_migration"] = migration != "none";
     if (!proxmox::is_installed()) return;
     const std::optional<bool> by_tag = config::proxmox_table_of(command.etc).guard_by_tag;
@@ -119,6 +116,12 @@ void add_membership(const Session& session, const ClusterState& state, const net
         if (!peer.state_disk.empty() && peer.state_disk != wire::StateDisk::ok)
             facts.bad_disks.insert(peer.name);
     }
+    std::set<std::string> working;
+    for (const api::FenceProbe& probe : status.fence) {
+        if (probe.node != facts.name || !probe.ready) continue;
+        (*probe.ready || probe.slow == true ? working : facts.failed_devices).insert(probe.device);
+    }
+    for (const std::string& device : working) facts.failed_devices.erase(device);
     const std::filesystem::path& etc = session.command.etc;
     const AgreedMember* self = state.member(MemberId(facts.id));
     if (self == nullptr) return;

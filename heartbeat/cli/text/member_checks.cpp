@@ -212,10 +212,12 @@ bool hears_anybody(const api::Status& status) {
     });
 }
 
-bool has_dead_path(const api::Status& status) {
+bool has_dead_path_or_peer(const api::Status& status) {
     const auto is_silent = [](const api::PeerPath& one) { return one.state == PathState::silent; };
     return std::ranges::any_of(status.peers, [&](const api::Peer& peer) {
-        return is_up(peer) && std::ranges::any_of(peer.paths, is_silent);
+        if (is_up(peer)) return std::ranges::any_of(peer.paths, is_silent);
+        return peer.standing != api::Standing::invited &&
+               (peer.condemned || peer.verdict == Verdict::lost || peer.verdict == Verdict::left);
     });
 }
 

@@ -30,8 +30,9 @@ std::vector<MemberCheck> member_checks(const Json& ledger, const api::Status& st
 
 /// Heartbeats of some peer arrive on some path.
 bool hears_anybody(const api::Status& status);
-/// A path to a living peer is silent. One that has not been heard yet does not count.
-bool has_dead_path(const api::Status& status);
+/// A peer is lost or has left, or a path to a living one is silent. What has not been heard yet
+/// does not count.
+bool has_dead_path_or_peer(const api::Status& status);
 
 /// Is it a member, with a vote where it should have one?
 bool is_settled(const std::vector<MemberCheck>& checks);

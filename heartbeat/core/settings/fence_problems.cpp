@@ -337,10 +337,14 @@ class Checker {
             const bool used = std::any_of(all.begin(), all.end(), [&](const Use& use) {
                 return use.device == &cluster_.devices[position];
             });
-            if (!used && !cluster_.devices[position].name.empty())
+            const std::string& name = cluster_.devices[position].name;
+            // Setup stores a node's BMC before its levels.
+            const auto awaits_it = [&](const MemberConfig& member) {
+                return member.fence.levels.empty() && name == "bmc-" + member.name;
+            };
+            if (!used && !name.empty() && std::ranges::none_of(cluster_.members, awaits_it))
                 warning(
-                    device_key(position, "name"),
-                    fmt::format("no node's levels name {}", cluster_.devices[position].name),
+                    device_key(position, "name"), fmt::format("no node's levels name {}", name),
                     "if its machine is gone, delete this [[fence.device]] and run `inquest config "
                     "push`; name it in a node's `levels` only if it controls that very machine");
         }

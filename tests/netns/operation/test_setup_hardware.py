@@ -25,6 +25,9 @@ from sshd import Sshd
 FOUR = ("n1", "n2", "n3", "n4")
 # The stand-in for Proxmox VE has its own systemctl, and a busy machine needs the slow timing.
 ON_PROXMOX = "rm systemctl systemd-detect-virt; ln -s /dev/null /etc/systemd/system/sleep.target"
+# Like a BMC that shares a port with its host, it answers only the other hosts.
+SHARED_PORT = """add table inet bmc; add chain inet bmc own { type filter hook input priority 0; };
+    add rule inet bmc own iif lo tcp dport 443 reject with tcp reset"""
 
 
 def settings(lab: Lab) -> str:
@@ -45,6 +48,7 @@ def test_four_boards_with_ipmi_and_their_watchdogs_switched_off(lab: Lab) -> Non
     with contextlib.ExitStack() as stack:
         bmcs = {node: stack.enter_context(redfish(lab, node)) for node in FOUR}
         bmcs["n4"].delay = 7.6
+        lab.must("n4", "nft", SHARED_PORT)
         screen = at_terminal(lab, "n1", {
             **logins({node: bmc.address for node, bmc in bmcs.items()}), "IPMI user": USER,
             "port for Redfish": "443", "only one machine": "yes", "Skip the check": "yes",
@@ -61,7 +65,7 @@ def test_four_boards_with_ipmi_and_their_watchdogs_switched_off(lab: Lab) -> Non
         expect(re.search(r'^timeout = "[2-9]m"', settings(lab), re.M), "a slow BMC gets time")
         bmcs["n2"].password = "another"
         screen = at_terminal(lab, "n3", new_password("n2", "another"), "")
-        expect("END=0" in screen, "the password is changed")
+        expect("END=0" in screen and "the services" not in screen, "only the password is changed")
         lab.must("n4", "inquest", "fence", "test", "n2")
         expect(tomllib.loads(settings(lab)) == before, "Enter keeps the settings of Redfish")
 

@@ -137,6 +137,30 @@ def test_a_missing_password_is_named(lab: Lab) -> None:
         expect("login_timeout" not in lab.must("n1", "inquest", "config", "show").out, "it is new")
 
 
+@needs(nodes=3, members="nobody")
+def test_a_wrong_token_and_a_hosts_own_way_to_migrate_are_named(lab: Lab) -> None:
+    set_up(lab, "n1", "cluster = 'lab'\nwatchdog = 'none'")
+    token = lab.must("n1", "inquest", "invite", "n2", *lab.record().plan.placed("n2")).out.strip()
+    said = from_input(lab, "n3", f"token = '{token}'")
+    expect(said.code == 1 and "that is the token of n2" in " ".join(said.err.split()), f"{said}")
+
+    def offers_tls() -> bool:
+        return "live_migration" in lab.must("n3", *"inquest setup --part survey".split()).out
+
+    expect(offers_tls(), "a bare host is offered TLS")
+    lab.must("n3", "sh", "-c", "mkdir -p /run/inquest; cat >/run/inquest/guard.move",
+             text="qemu+ssh://{}/system")
+    expect(not offers_tls(), "unless its guard has another way")
+
+
+@needs(nodes=3, vms=1, members="ledger")
+def test_setup_waits_for_no_lost_node(lab: Lab) -> None:
+    lab.kill("n3")
+    eventually(lambda: status(lab, "n1")["peers"][1]["condemned"], "n3 is condemned")
+    screen = set_up(lab, "n1", "timing = 'default'")
+    expect("n3" in screen.partition("Result")[2] and "left to do" in screen, screen)
+
+
 @needs(nodes=1, members="nobody")
 def test_answers_replace_the_watchdog(lab: Lab) -> None:
     replace = "replace_watchdog = true\n"

@@ -132,6 +132,8 @@ def test_the_users_settings_survive_in_clones_and_after_unguard(lab: Lab) -> Non
     lab.must("n1", "sh", "-ec", "qm clone 101 102; qm start 102")
     await_boot(lab, "vm2", 1)
     await_words(lab, "n1", FILE.format(102), "hookscript: local:snippets/own.sh", "tags: web v")
+    scripts = lab.must("n1", "ls", "/var/lib/vz/snippets").out
+    expect("+inquest" not in scripts, f"the hook is not chained to itself: {scripts}")
 
     lab.must("n1", "inquest", "vm", "move", "101", "n2", "--live")
     expect(settled(lab, 2) == "n2", "the target has the chain too")

@@ -24,7 +24,7 @@ from lab_steps.condemnations import condemned
 from lab_steps.manual import run
 from lab_steps.output import await_words, said
 from lab_steps.proxmox import settled
-from lab_steps.setup import at_terminal, bmcs, login_at
+from lab_steps.setup import PASSWORD, at_terminal, bmcs, login_at
 from laboratory import Lab
 
 PAGE = "docs/reference/storage.md"
@@ -136,7 +136,36 @@ def test_the_wizard_and_a_failover_on_proxmox(lab):
     reboot(lab, "n3")
 
 
-@needs(nodes=2, vms=1, members="nobody", ceph="apart")
+def add_a_witness(lab: Lab) -> None:
+    """In the order of docs/hardware.md, to two nodes that fence through Ceph already."""
+    invitation = {"Name of the witness": "n3", "n3 on lan-a": addresses(lab, "n3")[0]}
+    token = tokens_on(at_terminal(lab, "n1", {**invitation}))
+    screen = at_terminal(lab, "n3", {"Create": "join", "Token": token, "Password of": PASSWORD})
+    expect("This witness is ready" in screen, "it joins")
+    devices = tomllib.loads(lab.must("n1", "inquest", "config", "show").out)["fence"]["device"]
+    runners = [one.get("run_by") for one in devices if one["name"] == "ceph"]
+    expect(runners == [["n1", "n2"]], f"it is excused from Ceph: {devices}")
+    lab.must("n1", "inquest", "arm")
+    listed = lab.run("n1", "inquest", "health").out
+    expect("fence-device-failed" not in listed, f"no warning follows: {listed}")
+
+
+def uninstall(lab: Lab) -> None:
+    def traces() -> list[str]:
+        users = [one["entity"] for one in ceph_line.command(lab.name, "auth ls")["auth_dump"]]
+        keys = ceph_line.command(lab.name, "config-key ls")
+        return [name for name in users + keys if "inquest" in name]
+
+    expect("client.inquest-prod" in traces() and len(traces()) > 1, f"user and keys: {traces()}")
+    lab.must("n3", "inquest", "leave")
+    lab.must("n2", "inquest", "maintenance", "on")
+    lab.must("n2", "inquest", "leave")
+    printed = lab.must("n1", "inquest", "reset-node", "--yes").out.partition(", run:\n")[2]
+    lab.must("n1", "sh", "-ec", printed)
+    expect(not traces(), f"{printed} leaves nothing in Ceph: {traces()}")
+
+
+@needs(nodes=3, vms=1, members="nobody", ceph="apart", bound=600)
 def test_the_wizard_recommends_four_levels(lab):
     with bmcs(lab) as bmc:
         login = login_at(bmc["n1"])
@@ -152,6 +181,8 @@ def test_the_wizard_recommends_four_levels(lab):
             expect(node["fence"]["levels"] == [f"{own}+ceph", own, "ceph", "self"], str(node))
         lab.must("n1", "inquest", "fence", "test", "n2")
         lab.must("n2", "inquest", "fence", "test", "n1")
+        add_a_witness(lab)
+        uninstall(lab)
     expect(not blocked(lab), "it blocks nothing")
 
 

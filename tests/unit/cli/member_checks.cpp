@@ -52,6 +52,20 @@ TEST_SUITE("cli life") {
               "ok     coordinator  n1\n");
     }
 
+    TEST_CASE("nobody waits for a peer that is lost or has left") {
+        const auto is_dead = [](Verdict verdict, api::Standing standing) {
+            api::Status status;
+            api::Peer& peer = status.peers.emplace_back();
+            peer.verdict = verdict;
+            peer.standing = standing;
+            return has_dead_path_or_peer(status);
+        };
+        CHECK(is_dead(Verdict::lost, api::Standing::joined));
+        CHECK(is_dead(Verdict::left, api::Standing::joined));
+        CHECK_FALSE(is_dead(Verdict::unknown, api::Standing::joined));
+        CHECK_FALSE(is_dead(Verdict::lost, api::Standing::invited));
+    }
+
     TEST_CASE("what a member waits for, and what is only worse") {
         struct Row {
             const char* why;

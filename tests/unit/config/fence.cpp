@@ -144,6 +144,13 @@ TEST_SUITE("config fence") {
         }
     }
 
+    TEST_CASE("the BMC of a node that has no levels yet is not called unused") {
+        const std::string unused = "no node's levels name bmc-n1";
+        CHECK(complaints(cluster_toml(bmc, "")).find(unused) == std::string::npos);
+        CHECK(complaints(cluster_toml(bmc, "fence = {levels = [\"self\"]}\n")).find(unused) !=
+              std::string::npos);
+    }
+
     TEST_CASE("outlets of one node in separate levels load, and are not pushed") {
         const auto warns = [](const std::string& plan, const std::string& agent = "fence_apc") {
             std::string devices = bmc;

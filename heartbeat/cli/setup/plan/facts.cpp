@@ -14,7 +14,8 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Facts, name, cluster, id, obstacle, networks,
                                    fence_secrets, notify_secrets, corosync_wait_ms, is_virtual,
                                    has_kdump, bears_short_lease, has_ceph_monitor, has_mailer,
                                    has_migration_network, can_notify_proxmox, has_firewall_rules,
-                                   guest_addresses, ceph_addresses, heard, bad_disks)
+                                   guest_addresses, ceph_addresses, heard, bad_disks,
+                                   failed_devices)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Secrets, fence, notify)
 
 namespace {

@@ -15,7 +15,7 @@ namespace inquest::cli::setup {
 using Names = std::vector<std::string>;
 
 /// Raise it when the facts or the parts change.
-inline constexpr int survey_format = 3;
+inline constexpr int survey_format = 4;
 
 /// A PathProposal with its subnet.
 struct Network {
@@ -69,7 +69,8 @@ struct Facts {
     std::set<std::string> ceph_addresses{};   ///< of all monitors and OSDs
     // These come from its inquestd.
     std::set<std::string> heard{};
-    std::set<std::string> bad_disks{};  ///< the peers whose state disk fails
+    std::set<std::string> bad_disks{};       ///< the peers whose state disk fails
+    std::set<std::string> failed_devices{};  ///< that fence this node, and work for no other
     std::optional<ClusterState> state{};
 };
 

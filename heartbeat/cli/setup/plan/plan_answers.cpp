@@ -3,6 +3,7 @@
 #include "heartbeat/cli/setup/plan/plan_options.hpp"
 #include "heartbeat/cli/setup/plan/plan_paths.hpp"
 #include "heartbeat/cli/text/reply.hpp"
+#include "heartbeat/config/ceph_device.hpp"
 #include "heartbeat/core/cluster/fence_planning.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
 
@@ -99,6 +100,9 @@ std::set<std::string> lacking_fence_secrets(const Plan& plan, const PlannedNode&
         std::ranges::count(plan.state.members, Role::witness, &AgreedMember::role) > 0;
     std::set<std::string> files;
     for (const FenceDevice& device : plan.state.devices) {
+        // Ceph's key can block any node, and a new witness need not reach Ceph.
+        if (node.is_new() && node.role == Role::witness && device.agent == config::ceph_agent)
+            continue;
         // Beside a witness the wizard's devices list their runners, and a new node adds itself.
         const bool is_lacking =
             node.is_new()

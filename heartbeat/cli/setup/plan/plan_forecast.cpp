@@ -102,6 +102,11 @@ forecast::Forecast planned_forecast(const Plan& plan) {
         if (will_have_feature(plan, node, "ceph")) project_ceph(node, *member, state);
         member->fence.levels = recommended_levels(state, *member);
         project_watchdog(plan, node, *member);
+        for (const std::string& device : node.facts.failed_devices) {
+            if (!node.gets_bmc() || device != bmc_name(*member))
+                inputs.probes.push_back(
+                    {.by = member->id, .target = member->id, .device = device, .ready = false});
+        }
         inputs.nodes.push_back(
             {.member = member->id,
              .announces_panic = will_have_feature(plan, node, "announce_panics") &&

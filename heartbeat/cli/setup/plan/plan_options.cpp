@@ -126,7 +126,10 @@ class OptionList {
             option.label = "use netconsole (it cannot work here)";
         else if (!unable.empty())
             option.label += " of " + listing(able) + " only";
-        add_feature(std::move(option), !able.empty() && !any_node(&Facts::has_kdump));
+        // A node gets it before it joins, so a member without it has declined it.
+        const bool is_undecided = std::ranges::all_of(plan_.nodes, &PlannedNode::is_new);
+        add_feature(std::move(option),
+                    is_undecided && !able.empty() && !any_node(&Facts::has_kdump));
     }
 
     void add_trust(const Option& option) {
@@ -283,6 +286,17 @@ Timing timing_of(const Plan& plan) {
 bool awaits_other_runs(const Plan& plan) {
     return std::ranges::any_of(plan.invited,
                                [](const PlannedNode& one) { return one.role != Role::witness; });
+}
+
+bool changes_only_bmcs(const Plan& plan) {
+    const auto sets_bmc = [](const PlannedNode& node) { return !node.bmc.empty(); };
+    const auto is_unfinished = [&](const PlannedNode& node) { return plan.is_unfinished(node); };
+    const auto stays = [](const Option& one) {
+        return one.is_on == one.was_on || !one.left_out.empty();
+    };
+    return std::ranges::any_of(plan.nodes, sets_bmc) && plan.invited.empty() &&
+           !plan.opens_firewall && std::ranges::none_of(plan.nodes, is_unfinished) &&
+           std::ranges::all_of(options_of(plan), stays);
 }
 
 std::string arming_gap(const Plan& plan) {

@@ -33,6 +33,9 @@ Timing timing_of(const Plan& plan);
 /// True if the plan invites a node that will run VMs, and whose own setup comes later.
 bool awaits_other_runs(const Plan& plan);
 
+/// True if the plan sets a BMC in a cluster that is complete, and switches no option.
+bool changes_only_bmcs(const Plan& plan);
+
 /// What speaks against arming; empty: nothing.
 std::string arming_gap(const Plan& plan);
 bool ends_armed(const Plan& plan);

@@ -158,7 +158,8 @@ std::string bmc_phrase(const Plan& plan, const PlannedNode& node) {
         const std::string port = option_of(device, "ipport", usual_port(device));
         const bool is_usual = port == usual_port(device);
         return device.name +
-               (host.empty() ? "" : " at " + host + (is_usual ? "" : " port " + port));
+               (host.empty() ? "" : " at " + host + (is_usual ? "" : " port " + port)) +
+               (node.facts.failed_devices.contains(device.name) ? ", which does NOT work" : "");
     }
     const std::string& address = node.bmc.at("bmc.address");
     const bool is_other = !node.facts.bmc.empty() && node.facts.bmc != host_and_port(address).first;

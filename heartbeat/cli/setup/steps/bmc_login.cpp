@@ -26,7 +26,7 @@ Or<wire::AgentReport> rehearse_bmc(const Session& session, const FenceDevice& de
 /// A plan lengthens the default timeout of a slow BMC to twice the time of its power-off.
 wire::AgentReport test_bmc(const Session& session, FenceDevice& device, const AgreedMember& node) {
     wire::AgentReport answer = must(rehearse_bmc(session, device, node));
-    if (!session.is_part() || device.timeout != fence_timeout_default ||
+    if (!session.follows_plan() || device.timeout != fence_timeout_default ||
         answer.answer != wire::AgentOutcome::ready || answer.steps.empty())
         return answer;
     const auto needed = std::chrono::ceil<std::chrono::minutes>(

@@ -135,7 +135,7 @@ wire::Exit take_steps(Session session) {
     set_up_fencing(session);
     set_up_notifications(session);
     if (!is_vm_host(session)) {
-        tell(witness_ready);
+        conclude_on_witness(session);
         return wire::Exit::healthy;
     }
     set_up_services(session);

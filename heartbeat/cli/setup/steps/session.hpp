@@ -34,6 +34,9 @@ class Session : public AnswerFile {
     /// True in `inquest setup --part`, whose answers come from a plan.
     bool is_part() const { return !command.life.part.empty(); }
 
+    /// False if the answers are those of an administrator's file.
+    bool follows_plan() const { return is_part() || command.life.file.empty(); }
+
     /// Shows `inquest WORDS...`, and runs it.
     wire::Exit run(const std::vector<std::string>& words) const;
     void change(const config::Wanted::Change& wanted) const;

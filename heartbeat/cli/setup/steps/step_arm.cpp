@@ -50,7 +50,7 @@ Gaps design_gaps(const ClusterState& state, const Session& session) {
             gaps.push_back(member.name + " has not joined: run `inquest setup --this-node` there");
         else if (state.members.size() == 1 && !state.devices.empty())
             gaps.push_back("a second node, to run the fence device of " + member.name);
-        else if (member.role != Role::witness &&
+        else if (member.role != Role::witness && !can_self_fence(member) &&
                  std::none_of(levels.begin(), levels.end(), has_device))
             gaps.push_back("a fence device for " + member.name +
                            ": without one, failover needs a trusted watchdog");
@@ -129,13 +129,16 @@ Gaps awaited_answers(const Session& session) {
     return gaps;
 }
 
-/// Returns the answers that have not come.
-Gaps await_answers(const Session& session, const std::string& timeout) {
+/// The wizard may have just corrected a password.
+void probe_again(const Session& session) {
     const config::HostConfig host = session.host();
-    // The wizard may have just corrected a password.
     must(status_after_retry(session.command, [&](const api::FenceProbe& probe) {
         return probe.slow != true && !lacks_password(session, host, probe);
     }));
+}
+
+/// Returns the answers that have not come.
+Gaps await_answers(const Session& session, const std::string& timeout) {
     Waiting waiting(timeout);
     Gaps passing = awaited_answers(session);
     while (!passing.empty() && waiting.goes_on(passing.front())) passing = awaited_answers(session);
@@ -197,13 +200,21 @@ std::vector<std::string> vms_in(const std::string& answer, IsKnown is_known) {
 
 }  // namespace
 
+bool needs_repair(const api::Status& status) {
+    const auto has_failed = [](const api::FenceProbe& probe) {
+        return probe.ready == false && probe.slow != true;
+    };
+    return has_dead_path_or_peer(status) || std::ranges::any_of(status.fence, has_failed);
+}
+
 bool arm_cluster(const Session& session) {
     heading("Arming");
     const ClusterState state = session.state();
     const bool is_whole = has_all_members(state);
     Gaps gaps = design_gaps(state, session);
     const bool will_arm = state.armed != Armed::yes && insists_on_arming(session);
-    const bool may_complete = gaps.empty() && !has_dead_path(session.status());
+    if (is_whole) probe_again(session);
+    const bool may_complete = gaps.empty() && !needs_repair(session.status());
     const std::string timeout = may_complete || will_arm ? session.command.life.timeout : "5s";
     Gaps passing = is_whole ? await_answers(session, timeout) : Gaps();
     const Gaps passwords = missing_passwords(session);
@@ -235,6 +246,12 @@ void conclude_unarmed(const Session& session) {
     std::ranges::move(missing_passwords(session), std::back_inserter(gaps));
     show_before_arming(session, gaps);
     tell_unarmed(session);
+}
+
+void conclude_on_witness(const Session& session) {
+    tell(session.state().armed == Armed::yes
+             ? "This witness is ready, and the cluster is armed."
+             : "This witness is ready. Run `inquest setup` on another node to arm the cluster.");
 }
 
 void guard_vms(const Session& session) {
@@ -286,7 +303,10 @@ void conclude(const Session& session) {
     for (const std::string& gap : gaps) tell("Missing: " + gap + ".");
     // The node that applies a plan goes on with what is left.
     if (session.has_answer("plan.leaves_work")) return tell("The cluster is armed.");
-    if (gaps.empty() && survey.list.findings.empty())
+    const auto ends_by_itself = [](const api::Item& item) { return item.wait.has_value(); };
+    const bool only_waits =
+        !needs_repair(survey.status) && std::ranges::all_of(survey.list.findings, ends_by_itself);
+    if (gaps.empty() && (survey.list.findings.empty() || only_waits))
         tell(
             "Setup is complete. The cluster is armed; watch it with `inquest status` and `inquest "
             "health`.");

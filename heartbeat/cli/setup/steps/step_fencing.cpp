@@ -359,6 +359,8 @@ std::vector<FenceDevice> test_other_bmcs(const Session& session) {
     OtherBmcs bmcs(session, self);
     std::vector<std::pair<const FenceDevice*, const AgreedMember*>> failed;
     for (const AgreedMember& member : state.members) {
+        if (session.has_answer("plan.node") && session.written_answer("plan.node") != member.name)
+            continue;
         for (const FenceDevice& device : state.devices) {
             const bool is_its_own = member.fence.levels.empty()
                                         ? device.name == bmc_name(member)

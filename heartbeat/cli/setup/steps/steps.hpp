@@ -13,9 +13,6 @@
 
 namespace inquest::cli::setup {
 
-inline constexpr const char* witness_ready =
-    "This witness is ready. Run `inquest setup` on another node to arm the cluster.";
-
 enum class Standing : std::uint8_t { bare, joining, member };
 /// Stops the setup if this node was removed, or if its files are damaged.
 Standing standing_of(const Command& command);
@@ -77,7 +74,7 @@ void open_page_port(const Session& session, const std::string& port);
 
 void set_up_fencing(const Session& session);
 /// Completes their settings, and tries the answers' password where one fails. Returns the BMCs for
-/// which another password may work.
+/// which another password may work. The answer `plan.node` limits it to the BMCs of that node.
 std::vector<FenceDevice> test_other_bmcs(const Session& session);
 /// Tests the answers `bmc.*` as the BMC of this member, and stores nothing. The result is healthy
 /// if it reports on, and degraded if it does not answer.
@@ -127,10 +124,13 @@ void set_up_recovery(const Session& session);
 /// By default it allows the overcommit that the hosts have today, and names hosts that cannot
 /// migrate.
 void set_up_placement(const Session& session);
+/// A path, a node or a fence device has failed, which no waiting mends.
+bool needs_repair(const api::Status& status);
 /// Lists what is missing. Returns whether the cluster is armed afterwards.
 bool arm_cluster(const Session& session);
 /// Lists what is missing, and says who can arm the cluster.
 void conclude_unarmed(const Session& session);
+void conclude_on_witness(const Session& session);
 void guard_vms(const Session& session);
 /// Shows the list of the armed cluster, and says whether anything is left to do.
 void conclude(const Session& session);

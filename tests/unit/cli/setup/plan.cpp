@@ -377,6 +377,49 @@ TEST_CASE("plan: one node arms only without gaps, and keeps the choices of its i
         CHECK_FALSE(answers.contains(key));
 }
 
+TEST_CASE("plan: a no to panic messages holds before the cluster is armed") {
+    ClusterState state = armed_three();
+    state.armed = Armed::no;
+    const Plan again = planned({member(1, state), member(2, state), member(3, state)});
+    REQUIRE(again.is_first_setup());
+    CHECK_FALSE(is_on(again, "announce_panics"));
+    CHECK(is_on(planned({bare(1), bare(2), bare(3)}), "announce_panics"));
+}
+
+TEST_CASE("plan: a stored BMC that fails is named, and not counted on") {
+    Plan plan = planned({member(1), member(2), member(3)});
+    for (AgreedMember& one : plan.state.members) one.votes = Vote::yes;
+    const std::int64_t working = outage(plan, forecast::Fault::hang);
+    CHECK_FALSE(has(plan_text(plan), "NOT work"));
+    plan.nodes[0].facts.failed_devices = {"bmc-n1"};
+    CHECK(has(plan_text(plan), "n1: bmc-n1, which does NOT work"));
+    CHECK(outage(plan, forecast::Fault::hang) > working);
+    plan.nodes[0].bmc = {{"bmc.address", "192.0.2.101"}, {"bmc.password", "let-me-in"}};
+    CHECK_FALSE(has(plan_text(plan), "NOT work"));
+    CHECK(outage(plan, forecast::Fault::hang) <= working);
+}
+
+TEST_CASE("plan: a change of one BMC leaves the services alone") {
+    Plan plan = planned({member(1), member(2), member(3)});
+    CHECK_FALSE(changes_only_bmcs(plan));
+    plan.nodes[1].bmc = {{"bmc.address", "192.0.2.102"}, {"bmc.password", "let-me-in"}};
+    plan.choices["ceph"] = false;
+    CHECK(changes_only_bmcs(plan));
+    plan.choices["ceph"] = true;
+    CHECK_FALSE(changes_only_bmcs(plan));
+    CHECK_FALSE(changes_only_bmcs(planned({member(1), member(2), bare(3)})));
+}
+
+TEST_CASE("plan: a new witness does not get Ceph's key") {
+    ClusterState state = armed_three();
+    state.devices = {{.name = "ceph", .agent = "fence_ceph", .secrets = "ceph"}};
+    const Plan plan = planned({member(1, state), member(2, state)});
+    PlannedNode added{.facts = bare(4), .entry = Entry::joins};
+    CHECK(lacking_fence_secrets(plan, added).contains("ceph"));
+    added.role = Role::witness;
+    CHECK(lacking_fence_secrets(plan, added).empty());
+}
+
 TEST_CASE("plan: an expired invitation is no node") {
     ClusterState state = armed_three();
     state.members.back().join_state = AgreedMember::JoinState::invited;
