@@ -121,7 +121,8 @@ def test_a_node_that_was_lost_as_a_key_took_over_is_told_of_its_removal(lab: Lab
         return [name for name in rows if "refused" in name or "authentic" in name]
 
     expect(advice(), "doctor names the heartbeats of n4")
-    eventually(lambda: not advice(), "and no longer once they have ended", seen=advice, pause=2)
+    lab.must("n4", "inquest", "reset-node", "--yes")
+    eventually(lambda: not advice(), "and no longer once n4 is reset", seen=advice, pause=2)
 
 
 @needs(nodes=4, members="nobody", bound=400.0)
