@@ -7,7 +7,9 @@ Real daemons and guests in network namespaces; needs root. The pictures are in b
 
 from __future__ import annotations
 
+import contextlib
 import json
+import signal
 import subprocess
 import time
 from pathlib import Path
@@ -29,17 +31,35 @@ SCRAPES = 75
 
 
 class Watchers:
-    """The page of n1, and Prometheus over all nodes."""
+    """The pages, and Prometheus over all nodes."""
 
     def __init__(self, lab: Lab) -> None:
-        self.page = f"http://{lab.serve_pages()['n1']}/"
+        self.pages = {node: f"http://{where}/" for node, where in lab.serve_pages().items()}
+        self.page = self.pages["n1"]
+        self.browser: subprocess.Popen | None = None
         self.prometheus = f"http://{lab.start_prometheus()}"
         self.grafana = Grafana(self.prometheus)
 
     def look(self, name: str) -> dict:
         """What the page answers, with a picture of it."""
         look = ["node", str(TREE / "tests/web/look.mjs"), str(ROOM), self.page, f"story-{name}"]
-        return json.loads(subprocess.run(look, capture_output=True, check=True, timeout=120).stdout)
+        return json.loads(subprocess.check_output(look, timeout=120))
+
+    def keep_pages_open(self, victim: str, vm: str) -> None:
+        """Those of n1 and of a node that is about to die, each with the side panel of its VM."""
+        pages = [self.page, self.pages[victim]]
+        argv = ["node", str(TREE / "tests/web/failover.mjs"), str(ROOM), *pages, victim, vm]
+        self.browser = subprocess.Popen(argv, stdout=subprocess.PIPE, text=True)
+        self.await_pages("open")
+
+    def await_pages(self, stage: str) -> None:
+        assert self.browser and self.browser.stdout
+        expect(self.browser.stdout.readline().strip() == stage, f"the open pages show: {stage}")
+
+    def close_pages(self) -> None:
+        if self.browser:
+            self.browser.send_signal(signal.SIGINT)  # Playwright then ends Chromium too
+            self.browser.communicate(timeout=60)
 
     def alerts(self) -> set[str]:
         """Those whose condition holds, whether or not it has held for long enough to be told."""
@@ -100,8 +120,11 @@ def a_cable_dies(lab: Lab, watchers: Watchers) -> None:
 
 
 def a_node_dies(lab: Lab, watchers: Watchers) -> None:
+    """With its web server."""
+    watchers.keep_pages_open("n3", "vm1")
     lab.kill("n3")
     await_boot(lab, "vm1", 2)
+    watchers.await_pages("dead")
     watchers.await_alert("InquestNodeFenced")
     said = watchers.await_items("4-node", "node-fenced n3")
     expect("n3" in said and "fenced" in said, f"the page says who is off: {said}")
@@ -116,6 +139,7 @@ def a_node_dies(lab: Lab, watchers: Watchers) -> None:
 def all_comes_back(lab: Lab, watchers: Watchers) -> None:
     lab.start("n3")
     await_all(lab, "alive")
+    watchers.await_pages("back")
     watchers.await_items("5-back")
     eventually(
         lambda: not watchers.alerts() & {"InquestNodeFenced", "InquestPathDead"},
@@ -158,7 +182,8 @@ def test_all_tell_the_same_story(lab: Lab) -> None:
     for node, guest in (("n3", "vm1"), ("n2", "vm2")):
         start_guarded(lab, node, guest)
     watchers = Watchers(lab)
-    with watchers.grafana as grafana:
+    with watchers.grafana as grafana, contextlib.ExitStack() as cleanup:
+        cleanup.callback(watchers.close_pages)
         for step in STEPS:
             step(lab, watchers)
         story_panels.a_node_stalls(lab, grafana)

@@ -213,6 +213,7 @@ class Lab:
         each(nodes, boot)
         for node in nodes:
             monitoring.look_inside(record, node)
+            monitoring.restore_server(record, node)
         record.save()
         wires.set_ports(record, nodes)
         if plan.ceph:
@@ -275,6 +276,7 @@ class Lab:
             wires.set_ports(record, [node])
             # The version 1 freezer would hold a paused process back from its own end.
             cage.thaw(self.name, node, init)
+            monitoring.end_server(record, node)
             deadline = time.monotonic() + 30
             while init.alive():
                 if time.monotonic() > deadline:

@@ -1,7 +1,8 @@
 """Looks into a lab from this machine: an inquest-webd for each node, and a real Prometheus.
 
 They serve on the machine's own loopback, n1 on 127.0.0.1, n2 on 127.0.0.2 and so on, and reach
-their nodes through the sockets below /proc. They are the lab's: `down` ends them.
+their nodes through the sockets below /proc. `down` ends them all, and a web server also goes
+off and on with its node.
 """
 
 from __future__ import annotations
@@ -16,7 +17,7 @@ from pathlib import Path as FilePath
 
 import power
 from plan import number
-from record import Record, folder, marked_processes
+from record import Process, Record, folder, marked_processes
 from shell import LabError
 
 PORT = 9740
@@ -78,32 +79,58 @@ def wait_for(record: Record, name: str, process: subprocess.Popen, where: str, p
     process.returncode = 0  # it outlives this tool, and is the system's to reap
 
 
+def page_folder(record: Record, node: str) -> FilePath:
+    """The configuration of the node's inquest-webd; it exists if the node has one."""
+    return folder(record.name) / f"web-{node}"
+
+
+def launch_server(record: Record, node: str) -> subprocess.Popen:
+    program = FilePath(record.plan.binaries or power.BINARIES) / "inquest-webd"
+    etc, run = page_folder(record, node), power.home(record, node) / "run"
+    argv = [program, "--etc", etc, "--run", run, "--page", TREE / "dashboards/web"]
+    return launch_beside(record, f"webd-{node}", [str(word) for word in argv])
+
+
 def serve_pages(record: Record, nodes: list[str]) -> dict[str, str]:
     """Starts an inquest-webd for each node; result: where each one serves."""
     for node in nodes:
-        etc = folder(record.name) / f"web-{node}"
+        etc = page_folder(record, node)
         etc.mkdir()
         for file in ("node.toml", "cluster.toml"):
             shutil.copy(power.home(record, node) / "etc" / file, etc)
         with_page = f'http = "{address(node)}"\n{(etc / "node.toml").read_text()}'
         (etc / "node.toml").write_text(with_page)
-        program = FilePath(record.plan.binaries or power.BINARIES) / "inquest-webd"
-        page = TREE / "dashboards/web"
-        run = power.home(record, node) / "run"
-        argv = [str(program), "--etc", str(etc), "--run", str(run), "--page", str(page)]
-        process = launch_beside(record, f"webd-{node}", argv)
+        process = launch_server(record, node)
         wait_for(record, f"webd-{node}", process, address(node), "/api/status")
     return {node: address(node) for node in nodes}
 
 
+def server_of(record: Record, node: str) -> Process | None:
+    etc = page_folder(record, node)
+    for process in marked_processes(record.name) if etc.exists() else []:
+        with contextlib.suppress(OSError):
+            words = FilePath(f"/proc/{process.pid}/cmdline").read_text().split("\0")
+            if words[0].endswith("inquest-webd") and str(etc) in words:
+                return process
+    return None
+
+
 def server_id(record: Record, node: str) -> int:
     """Process id of the node's inquest-webd."""
-    etc = str(folder(record.name) / f"web-{node}")
-    for process in marked_processes(record.name):
-        words = FilePath(f"/proc/{process.pid}/cmdline").read_text().split("\0")
-        if words[0].endswith("inquest-webd") and etc in words:
-            return process.pid
+    if server := server_of(record, node):
+        return server.pid
     raise LabError(f"{node}: no inquest-webd runs")
+
+
+def end_server(record: Record, node: str) -> None:
+    if server := server_of(record, node):
+        server.kill()
+
+
+def restore_server(record: Record, node: str) -> None:
+    """At the boot of a node. Its inquestd need not answer yet."""
+    if page_folder(record, node).exists() and not server_of(record, node):
+        launch_server(record, node).returncode = 0  # the system's to reap
 
 
 def start_prometheus(record: Record, nodes: list[str], interval: str = "1s") -> str:

@@ -14,7 +14,7 @@ async function open_panel(url) {
     const page = await browser.newPage({ viewport: { width: 1280, height: 800 } });
     page.setDefaultTimeout(240000);
     await page.goto(`${url}#/history`);
-    await page.locator(`.vm[data-open="vm ${vm}"]`).click();
+    await page.locator(`.vm[data-open="vm ${vm}"]`).dispatchEvent('click');
     await page.waitForSelector(`#evidence .claim:has-text("on ${node}")`);
     return page;
 }
@@ -37,7 +37,7 @@ try {
     await victim.waitForSelector(`html:not(.silent) ${evidence}`);
     await victim.keyboard.press('Escape');
     const outage = `#incidents [data-over] summary b:has-text("${vm} was down")`;
-    await victim.locator(outage).click();
+    await victim.locator(outage).dispatchEvent('click');
     await survivor.waitForSelector(outage);
     await victim.screenshot({ path: join(pictures, 'story-victim-back.png'), fullPage: true });
     console.log('back');
