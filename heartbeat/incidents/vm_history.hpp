@@ -91,7 +91,6 @@ class VmHistory {
     const VmMark& append(const VmMark& mark, Wall now);
     using Latest = std::map<std::uint64_t, const VmMark*>;
 
-    std::optional<HistoryNote> last_note(HistoryNote::Kind kind, const std::string& subject) const;
     void mark_begin(const VmSurvey& survey);
     void mark_gap(const VmSurvey& survey);
     std::set<std::uint64_t> record_notes(const VmSurvey& survey, Latest& latest);

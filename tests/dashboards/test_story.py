@@ -150,10 +150,15 @@ def all_comes_back(lab: Lab, watchers: Watchers) -> None:
 
 def it_is_kept(lab: Lab, _: Watchers) -> None:
     """The same story from the command line, and from the simulator with other timings."""
-    lines = lab.must("n1", "inquest", "incident", "list", "--json").out.splitlines()
-    incidents = [json.loads(line) for line in lines]
-    losses = [one["id"] for one in incidents if "n3 was lost for" in one["headline"]]
-    expect(bool(losses), f"it is told: {lines}")
+    def listed() -> list[dict]:
+        lines = lab.must("n1", "inquest", "incident", "list", "--json").out.splitlines()
+        return [json.loads(line) for line in lines]
+
+    losses = eventually(
+        lambda: [one["id"] for one in listed() if "n3 was lost for" in one["headline"]],
+        "it is told",
+        seen=listed,
+    )
     report = ask(lab, "n1", "report")
     expect(report["closest"][0]["node"] == "n3", f"the longest silence was n3's: {report}")
     exported = lab.must("n1", "inquest", "incident", "export", losses[-1]).out

@@ -46,9 +46,10 @@ std::vector<StepFailure> failed_steps_of(const std::filesystem::path& run,
          !error && entry != end && all.size() < failed_steps_max; entry.increment(error)) {
         const std::string name = entry->path().filename();
         if (!name.starts_with(failure_prefix(program)) || name.ends_with(".new")) continue;
-        const std::string text = read_whole(entry->path(), failure_bytes_max).value_or("");
-        if (const std::size_t line = text.find('\n'); line != std::string::npos)
-            all.push_back({text.substr(0, line), text.substr(line + 1)});
+        const auto text = read_whole(entry->path(), failure_bytes_max);
+        if (!text) continue;
+        if (const std::size_t line = text->find('\n'); line != std::string::npos)
+            all.push_back({text->substr(0, line), text->substr(line + 1)});
     }
     std::ranges::sort(all, {}, &StepFailure::what);
     return all;

@@ -171,8 +171,7 @@ wire::Exit run_incident_show(const Command& command) {
     for (std::size_t i = 0; i < incident.events; ++i)
         print_event(command, screen, guarded, found->kept.texts[incident.first + i]);
     if (!command.json && found->is_partly_missed)
-        print(
-            "\nThis node was off or without a quorum meanwhile, and lists only its own events.\n");
+        print("\nThis node was away from the cluster meanwhile, and lists only its own events.\n");
     return wire::Exit::healthy;
 }
 

@@ -149,8 +149,8 @@ std::string availability_text(const Screen& screen, const Past& past) {
 std::string away_text(const Screen& screen, std::optional<Wall> since) {
     if (!since) return "";
     return paragraph("",
-                     "This node has been off or without a quorum since " + wall_phrase(*since) +
-                         ". It learns what has happened meanwhile when it is back in the cluster.",
+                     "This node has been away from the cluster since " + wall_phrase(*since) +
+                         ". It learns what has happened meanwhile when it is back.",
                      screen.width);
 }
 

@@ -128,8 +128,9 @@ void EventLogThread::run() {
 }
 
 incidents::HistoryNote EventLogThread::absence_after(const reboot_reason::RunRecord& last) const {
-    const bool was_off =
-        last.boot_id != record_.boot_id && last.ending.word == reboot_reason::Word::running;
+    using reboot_reason::Word;
+    const bool was_off = last.boot_id != record_.boot_id &&
+                         (last.ending.word == Word::running || last.ending.word == Word::died);
     return {incidents::HistoryNote::Kind::presence, node_, was_off ? "off" : "left", "",
             last.alive};
 }

@@ -122,6 +122,9 @@ void HistoryFeed::survey(const guests::DowntimeMeter& meter,
     if (runner == nullptr) return;
     const agreement::Agreement& agreement = runner->agreement();
     const ClusterState& state = agreement.state();
+    std::erase_if(verdicts_, [&](const auto& one) {
+        return std::ranges::count(state.members, one.first, &AgreedMember::name) == 0;
+    });
     if (followed_ != agreement.coordinator() || followed_ == no_member_id)
         followed_since_ = clocks.now;
     followed_ = agreement.coordinator();
