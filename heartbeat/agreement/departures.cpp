@@ -216,7 +216,16 @@ std::size_t Departures::returning_votes(const Replica& replica, const placement:
 
 /// A voter that has fallen silent may have been reset, and be booting. True if the leases hang on
 /// this node until it is back.
-bool Departures::awaits_silent_voter(const Replica& replica, const Members& staying) const {
+bool Departures::awaits_silent_voter(const Replica& replica, const placement::Hosts& hosts,
+                                     Members staying) const {
+    // Another reboot may wait for the same voter.
+    for (const placement::Host& host : hosts) {
+        if (host.member != replica.self() && host.is_heard() && host.is_leaving &&
+            says_of_shutdown(host, placement::shutdown_is_postponed) &&
+            replica.state.member(host.member) != nullptr &&
+            std::ranges::count(staying, host.member) == 0)
+            staying.push_back(host.member);
+    }
     const auto may_boot = [&](MemberId member) {
         const Duration silence = silence_of(replica, member);
         return replica.state.member(member)->votes == Vote::yes && last_heard_.contains(member) &&
@@ -236,7 +245,7 @@ bool Departures::postpones_reboot(const Replica& replica, const placement::Hosts
     if (says_of_shutdown(*host_of(hosts, replica.self()), placement::shutdown_is_hurried) ||
         std::ranges::none_of(state.members, has_guests))
         return false;
-    if (awaits_silent_voter(replica, staying)) return true;
+    if (awaits_silent_voter(replica, hosts, staying)) return true;
     const std::size_t returning = returning_votes(replica, hosts, staying);
     const std::size_t then =
         most_votes(replica, staying, placement::restart_silence_max) + returning;

@@ -47,7 +47,8 @@ class Departures {
                                          const Members& staying) const;
     std::size_t returning_votes(const Replica& replica, const placement::Hosts& hosts,
                                 const Members& staying) const;
-    bool awaits_silent_voter(const Replica& replica, const Members& staying) const;
+    bool awaits_silent_voter(const Replica& replica, const placement::Hosts& hosts,
+                             Members staying) const;
     bool postpones_reboot(const Replica& replica, const placement::Hosts& hosts,
                           const Members& staying) const;
 

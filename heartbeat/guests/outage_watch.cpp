@@ -134,7 +134,8 @@ std::vector<OutageWatch::Change> OutageWatch::update_from(const ClusterState& st
         if (is_in_quorum) outage.is_given_up = is_given_up;
         if (looks && !outage.is_reported && !is_owned(state, vm)) {
             const Duration wait = order_wait_max(state, vm);
-            if (wait > outage.order_wait && awaits_order(planned(), vm)) outage.order_wait = wait;
+            if (wait > outage.order_wait && awaits_order(planned(), vm))
+                outage.order_wait = std::min(wait, outage.order_wait + order_look_interval);
         }
         if (!gives_up && (outage.is_reported || now - outage.since <= bound + outage.order_wait))
             continue;

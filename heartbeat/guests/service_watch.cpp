@@ -97,7 +97,9 @@ std::string shutdown_event_text(const ClusterState& state, const placement::Host
             "which may return with another node",
             name_of(state, host.member));
     const auto other = std::ranges::find_if(hosts, [&](const placement::Host& one) {
-        const bool may_boot = !one.is_leaving && one.age > placement::restart_silence_max &&
+        const AgreedMember* member = state.member(one.member);
+        const bool may_boot = member != nullptr && member->votes == Vote::yes && !one.is_leaving &&
+                              one.age > placement::restart_silence_max &&
                               one.age < placement::boot_time_max;
         return &one != &host && (is_rebooting(one) || may_boot);
     });

@@ -43,8 +43,10 @@ void Departures::sampled(const World& world) {
         const Host& machine = world.host(host);
         if (machine.shutdown() == Host::Shutdown::none) {
             if (machine.runs()) rebooting_.erase(host);
+            if (machine.runs() && truth_.is_in_quorum(host)) was_in_quorum_[host] = world.now();
             continue;
         }
+        was_in_quorum_.erase(host);
         // The others cannot expect a host back that they have not heard leave.
         if (leaving(host).end < world.now() && machine.shutdown() == Host::Shutdown::reboot &&
             truth_.is_in_quorum(host))
@@ -78,6 +80,15 @@ bool Departures::is_expected_back(const World& world, std::size_t host, Duration
     return rebooting_.contains(host) && world.now() < leaving(host).end + within;
 }
 
+/// Has `host` gone without a word within that time, while the daemon of `observer` ran?
+bool Departures::may_boot(const World& world, std::size_t host, std::size_t observer,
+                          Duration within) const {
+    const auto last = was_in_quorum_.find(host);
+    return last != was_in_quorum_.end() && !world.host(host).runs() &&
+           world.now() < last->second + within &&
+           truth_.daemon_started(observer) + 5s < last->second;
+}
+
 /// Only a host that has gone counts, so two that wait for each other have no excuse. Nor has one
 /// that leaves a majority behind, and a host for its guests.
 bool Departures::follows_reboot(const World& world, std::size_t host) const {
@@ -85,21 +96,25 @@ bool Departures::follows_reboot(const World& world, std::size_t host) const {
         return other != host && is_expected_back(world, other, reboot_awaited_for) &&
                (!world.host(other).runs() || world.host(other).stops_services());
     };
-    if (!rebooting_.contains(host) || std::ranges::none_of(rebooting_, is_away)) return false;
+    if (!rebooting_.contains(host)) return false;
     std::size_t votes = 0;
+    bool is_one_lost = false;
     bool has_refuge = false;
     for (std::size_t other = 0; other < world.size(); ++other) {
         const AgreedMember* member = truth_.state().member(world.host(other).self());
+        is_one_lost = is_one_lost || may_boot(world, other, host, reboot_awaited_for);
         if (member == nullptr || !stays(world, other)) continue;
         votes += member->votes == Vote::yes ? 1 : 0;
         has_refuge = has_refuge ||
                      (world.host(other).guard() != nullptr && !truth_.is_in_maintenance(*member));
     }
-    return 2 * votes <= truth_.state().votes() || !has_refuge;
+    if (is_one_lost && 2 * votes < truth_.state().votes()) return true;
+    return std::ranges::any_of(rebooting_, is_away) &&
+           (2 * votes <= truth_.state().votes() || !has_refuge);
 }
 
 /// Half of the votes keep a lease, since the others cannot condemn its holder. A reboot can wait
-/// for every voter that reboots. A power-off cannot, but they can wait for it.
+/// for every voter that reboots or may boot. A power-off cannot, but they can wait for it.
 bool Departures::ends_leases(const World& world) const {
     const ClusterState& state = truth_.state();
     Nodes voters;
@@ -110,6 +125,9 @@ bool Departures::ends_leases(const World& world) const {
     return std::ranges::any_of(voters, [&](std::size_t going) {
         const auto remains = [&](std::size_t other) {
             if (stays(world, other)) return true;
+            if (rebooting_.contains(going) &&
+                may_boot(world, other, going, reboot_awaited_for * 9 / 10))
+                return true;
             if (other == going || !is_expected_back(world, other, reboot_awaited_for * 9 / 10))
                 return false;
             const Host& machine = world.host(other);

@@ -37,6 +37,8 @@ class Departures : public Watcher {
  private:
     bool stays(const World& world, std::size_t host) const;
     bool is_expected_back(const World& world, std::size_t host, Duration within) const;
+    bool may_boot(const World& world, std::size_t host, std::size_t observer,
+                  Duration within) const;
     bool ends_leases(const World& world) const;
     bool hangs_on_leaving_hosts(const World& world, const VmUuid& vm) const;
     bool ends_ceph(const World& world) const;
@@ -45,6 +47,7 @@ class Departures : public Watcher {
     const GuestHistory& guests_;
     std::map<std::size_t, Period> leaving_;
     std::set<std::size_t> rebooting_;  ///< from their reboot's first moment until they are back
+    std::map<std::size_t, Moment> was_in_quorum_;  ///< of hosts that have not shut down since
     std::map<VmUuid, Period> doomed_;
     Moment calm_from_{};
 };

@@ -36,12 +36,20 @@ std::optional<std::size_t> shown_owner(const World& world, const ClusterState& s
                                              : world.place(shown.later_owner);
 }
 
-/// A VM that waits for its turn gets the delays of the start order on top of the failover.
-Duration order_allowance(const ClusterState& state, const GuardedVm& vm) {
+/// The longest wait for its turn that the administrator has asked for.
+Duration asked_wait(const ClusterState& state, const GuardedVm& vm) {
     const ServiceOptions options = service_options(vm.settings);
     Duration delays{};
-    for (const GuardedVm& other : state.vms.list) delays += other.startup.up_seconds * 1s;
-    return (options.after.empty() ? delays : options.after_timeout) * 11 / 10;
+    for (const GuardedVm& other : state.vms.list)
+        delays += (&other == &vm ? 0 : other.startup.up_seconds) * 1s;
+    return options.after.empty() ? delays : options.after_timeout;
+}
+
+/// That wait comes on top of the failover, as far as the VM has spent it without an owner. A node
+/// looks at it every 15 s, by a clock that may be slow.
+Duration order_allowance(const ClusterState& state, const GuardedVm& vm, Duration unowned) {
+    if (unowned == Duration::zero()) return {};
+    return std::min(unowned + 15s, asked_wait(state, vm)) * 11 / 10;
 }
 
 /// The slowest failover: the longest detection, every level until its timeout, and a minute for the
@@ -86,6 +94,7 @@ void TruthJudge::follow_vms(const World& world) {
         if (where.empty()) history.was_down = world.now();
         if (where.empty() && vm.target_role == TargetRole::running) continue;
         history.was_fine = world.now();
+        history.unowned = {};
         history.alert_due.clear();
     }
 }
@@ -93,6 +102,9 @@ void TruthJudge::follow_vms(const World& world) {
 void TruthJudge::sampled(const World& world) {
     if (world.vms() == 0) return;
     follow_vms(world);
+    for (const GuardedVm& vm : truth_.state().vms.list) {
+        if (!is_owned(truth_.state(), vm)) vms_[vm.uuid].unowned += sample_interval;
+    }
     if ((world.now() - dawn) % asked_every != Duration::zero()) return;
     for (std::size_t host = 0; host < world.size(); ++host) {
         const Host& machine = world.host(host);
@@ -193,7 +205,7 @@ void TruthJudge::judge_alerts(const World& world, std::size_t host) {
         const Moment since = std::max({history.was_fine, history.unwanted[host],
                                        truth_.daemon_started(host), machine.paused_until()});
         if (world.now() - since <= bound) continue;
-        if (world.now() - since <= bound + order_allowance(state, vm) &&
+        if (world.now() - since <= bound + order_allowance(state, vm, history.unowned) &&
             !machine.guard_line()->has_alerted(vm.uuid))
             continue;
         if (!history.alert_due.insert(host).second) continue;

@@ -33,6 +33,7 @@ class TruthJudge : public Watcher {
         std::map<std::size_t, Period> vague;  ///< by host: it claimed nothing, and could have known
         Moment was_down{};
         Moment was_fine{};                       ///< it ran, or was not wanted
+        Duration unowned{};                      ///< of the time since then
         std::map<std::size_t, Moment> unwanted;  ///< by the ledger of each host
         std::set<std::size_t> alert_due;         ///< on these hosts, in this outage
     };
