@@ -37,6 +37,8 @@ COMMANDS = {
 }
 # These exist only after a heartbeat was refused for a reason that this cluster does not cause.
 AFTER_A_REFUSAL = (".refused.replayed", ".refused.unknown-member", ".beat.refused")
+# This cluster gets no advice. tests/unit/cli/forecast_text.cpp has the fields of one.
+EMPTY_TODAY = "[].advice"
 VM_SETTINGS = (
     "name uuid wanted priority group nodes on_isolation restarts window_ms probes memory_mib vcpus "
     "shutdown_timeout_ms on_shutdown migration_timeout_ms overrides"
@@ -167,7 +169,7 @@ def fields(value: Any, path: str = "") -> Iterator[str]:
             if not f"{path}.{name}".endswith(AFTER_A_REFUSAL):
                 yield from fields(inner, f"{path}.{name}")
     elif isinstance(value, list):
-        for inner in value:
+        for inner in value if path != EMPTY_TODAY else ():
             yield from fields(inner, f"{path}[]")
     elif value is not None:
         yield f"{path} as {type(value).__name__}"
