@@ -23,14 +23,14 @@ quick, the default, on the quick build:
 full, on the release build; it repeats nothing of quick:
   labs        most other labs: real daemons in network namespaces; needs root
   compat      the stored data of all releases, and the interfaces of the last one; needs root
-  dashboards  alerts, dashboards, Cockpit, and one incident on the status page; needs root
+  dashboards  alerts, dashboards, and one incident on the status page; needs root
   package     the Debian packages: lintian, their contents, man pages and completion
   walls       module walls, purity of the core, clang-tidy
   sim         100 drawn worlds of a minute each (SIM_SEEDS=N for more), and the large ones
   nodes       a Debian machine with systemd and a guest is restarted and shut down; needs root
 deep, before a release, and again if `changed` names it:
   long-labs   slow labs whose subject a shorter test covers too; needs root
-  browser     each scene of the status page, on a phone and a desk
+  browser     each scene of the status page, on a phone and a desk; Cockpit, which needs root
   rack        three tests on whole machines with real bonds, watchdogs and BMCs
   worlds      200 more drawn worlds, and the table of redundancy for four nodes
   sanitizers  unit tests and simulator under the address and undefined behaviour sanitizers
@@ -82,8 +82,8 @@ sections_of() {
         labs | threads) echo lab guests bmc ceph netns ;;
         long-labs) echo lab guests bmc ceph netns corosync ;;
         compat) echo lab guests ;;
-        dashboards) echo lab guests prometheus browser javascript cockpit ;;
-        browser) echo browser javascript ;;
+        dashboards) echo lab guests prometheus browser javascript ;;
+        browser) echo lab guests browser javascript cockpit ;;
         package) echo package package-checks ;;
         walls | analyser) echo tidy ;;
         rack) echo lab guests bmc rack ;;

@@ -16,7 +16,7 @@ def test_the_status_page(binaries):
     print(succeeds("tests/web/run", "--quick", "--bin", binaries))
 
 
-@pytest.mark.dashboards
+@pytest.mark.browser
 @pytest.mark.in_lab
 @pytest.mark.timeout(900)
 def test_cockpit(binaries):
