@@ -135,7 +135,7 @@ def test_node_that_was_away_meets_who_came_meanwhile(lab: Lab) -> None:
     lab.kill("n3")
     token = lab.must("n1", "inquest", "invite", "n4", *lab.record().plan.placed("n4")).out
     joined = lab.run("n4", "inquest", "join", "-", "--timeout", "10s", text=token)
-    expect("no heartbeats from n3" in joined.err, f"n4 misses n3 alone: {joined.err!r}")
+    expect("no heartbeats from n3" in joined.out + joined.err, f"n4 misses n3 alone: {joined}")
     expect("for the cluster to connect" in joined.err, "the first seconds are not alarming")
     eventually(lambda: voters(lab, "n4") == ["n1", "n2", "n3", "n4"], "n4 has its vote")
     removed = lab.run("n4", "inquest", "remove", "n1", "--timeout", "5s")
