@@ -144,7 +144,7 @@ def only_roots_api_is_asked(lab: Lab) -> None:
     await_status(lab, 0, "the port is free", "http://127.0.0.1:85/")
 
 
-@needs(nodes=2, vms=1, proxmox=True, members="ledger")
+@needs(nodes=2, vms=1, proxmox=True, members="ledger", bound=480)
 def test_only_an_auditor_is_admitted(lab: Lab) -> None:
     start_page(lab)
     wizard_turns_it_on(lab)
