@@ -274,12 +274,18 @@ sys.exit(ctypes.CDLL(None).syscall(call, int(sys.argv[1]), 15, info))
 def test_a_holder_that_cannot_tell_a_shutdown_stays(lab: Lab) -> None:
     with enforcing(lab, "n3"):
         holder = lab.must("n3", "pgrep", "-x", "inquest-holder").out.strip()
+        (first,) = holders(lab, "n3")
+
+        def has_ended() -> bool:
+            """The daemon starts another holder."""
+            return first not in holders(lab, "n3")
+
         lab.must("n3", "mount", "--bind", "/dev/null", "/proc/1/comm")
         lab.must("n3", "python3", "-c", SIGTERM_OF_INIT, holder)
-        stays(lab, 1, lambda: not holders(lab, "n3"), "it stays while /proc/1/comm says nothing")
+        stays(lab, 1, has_ended, "it stays while /proc/1/comm says nothing")
         lab.must("n3", "umount", "/proc/1/comm")
         lab.must("n3", "python3", "-c", SIGTERM_OF_INIT, holder)
-        eventually(lambda: not holders(lab, "n3"), "it ends when the first process is not systemd")
+        eventually(has_ended, "it ends when the first process is not systemd")
 
 
 @needs(**MEMBERS)
