@@ -218,10 +218,10 @@ class Teller {
                            gone == nullptr ? name(off.member) : gone->name, proof);
     }
     std::string operator()(const SelfFencingSet& set) const {
-        return fmt::format("{} resets itself within {} of its last lease ({} watchdog{})",
-                           name(set.member), format_duration(set.watchdog.reset_within),
-                           word(set.watchdog.kind),
-                           set.watchdog.trusted == Trusted::yes ? "" : ", not trusted as a proof");
+        return fmt::format(
+            "{} has registered its {} watchdog, which needs up to {} for a reset{}",
+            name(set.member), word(set.watchdog.kind), format_duration(set.watchdog.reset_within),
+            set.watchdog.trusted == Trusted::yes ? "" : " and is not trusted as a proof");
     }
     std::string operator()(const SelfFenceElapsed& elapsed) const {
         return fmt::format(

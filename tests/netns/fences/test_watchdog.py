@@ -158,7 +158,7 @@ def test_whose_watchdog_cannot_keep_the_time(lab: Lab) -> None:
         checks = {c["name"]: c for c in ask(lab, "n3", "doctor")["checks"]}
         expect("watchdog-mux" in checks["watchdog"]["what"], f"doctor names it: {checks}")
         expect("n3 " in checks["self-fence"]["what"], f"and what it is worth: {checks}")
-    told = [entry for entry in agreed(lab, "n1") if "resets itself within" in entry]
+    told = [entry for entry in agreed(lab, "n1") if "has registered its" in entry]
     expect(told, f"it was told to people: {told}")
     lab.must("n1", "inquest", "disarm")
     lab.kill("n3")

@@ -417,11 +417,11 @@ TEST_CASE("receipts: whoever is heard again is acquitted, whatever was proven") 
 TEST_CASE("sentences: what is said of terms and receipts") {
     const Told told = armed_cluster();
     CHECK(sentence(entry(said_of(told)), told.state) ==
-          "n3 resets itself within 9s of its last lease (hardware watchdog)");
+          "n3 has registered its hardware watchdog, which needs up to 9s for a reset");
     const Watchdog doubtful{WatchdogKind::software, Trusted::no, 4500ms};
     CHECK(sentence(entry(said_of(told, doubtful)), told.state) ==
-          "n3 resets itself within 4.5s of its last lease (software watchdog, not trusted as a "
-          "proof)");
+          "n3 has registered its software watchdog, which needs up to 4.5s for a reset and is not "
+          "trusted as a proof");
     CHECK(sentence(entry(SelfFenceElapsed{id(3), 1, 39600ms}), told.state) ==
           "n3 has self-fenced: not renewed for 39.6s, its lease and its watchdog have run out");
     CHECK(sentence(entry(NoVmsDeclared{id(3), 1}), told.state) == "n3 reports that it runs no VMs");
