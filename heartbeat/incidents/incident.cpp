@@ -210,10 +210,6 @@ void count_events(const std::vector<Event>& events, std::vector<Incident>& incid
 
 }  // namespace
 
-std::vector<Incident> incidents_of(const std::vector<Event>& events) {
-    return incidents_of(faults_of(events), downtimes_of(events), events);
-}
-
 std::vector<Incident> incidents_of(std::vector<NodeFault> faults,
                                    const std::vector<Downtime>& downtimes,
                                    const std::vector<Event>& events) {

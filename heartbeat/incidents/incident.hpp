@@ -25,13 +25,10 @@ struct Incident {
     std::set<std::string> lossy_paths{};
 };
 
-/// Of one node's events, oldest first. A fault within a minute of an incident continues it, unless
-/// it is worse or hits another node. Heartbeats that were late for a moment are no incident.
-/// Two that begin in the same second are merged, so that ids are unique.
-std::vector<Incident> incidents_of(const std::vector<Event>& events);
-
-/// The same for faults and downtimes from any source, each in the order of their begins. A fault of
-/// the network joins only what began with it, or an earlier fault of the same part.
+/// Faults and downtimes come in the order of their begins. A fault within a minute of an incident
+/// continues it, unless it is worse or hits another node. Heartbeats that were late for a moment
+/// are no incident. Two that begin in the same second are merged, so that ids are unique. A fault
+/// of the network joins only what began with it, or an earlier fault of the same part.
 std::vector<Incident> incidents_of(std::vector<NodeFault> faults,
                                    const std::vector<Downtime>& downtimes,
                                    const std::vector<Event>& events);

@@ -90,7 +90,6 @@ Past look_back(const std::vector<Event>& all, Wall now, Wall since) {
         if (ends_gap(event) && std::exchange(has_joined, true) && event.time >= since)
             past.rejoined.push_back(event.time);
     }
-    past.incidents = incidents_of(events);
     std::copy_if(events.begin(), events.end(), std::back_inserter(past.failovers),
                  [](const Event& event) {
                      return event.kind == word(Transition::Kind::would_have_failed_over);

@@ -31,9 +31,9 @@ struct Unfenceable {
 struct Past {
     Wall begin{};  ///< of what is known; events before it are gone, or were not asked for
     Wall end{};
-    std::vector<Incident> incidents;
-    std::vector<Event> failovers;  ///< that an armed cluster would have begun
-    std::vector<Silence> closest;  ///< on no path at all: the longest first, five at most
+    std::vector<Incident> incidents;  ///< for the caller to add
+    std::vector<Event> failovers;     ///< that an armed cluster would have begun
+    std::vector<Silence> closest;     ///< on no path at all: the longest first, five at most
     std::vector<Availability> paths;
     std::vector<Unfenceable> gaps;
     std::vector<Wall> rejoined;       ///< this node has missed the time before each

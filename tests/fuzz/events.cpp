@@ -1,4 +1,5 @@
 // Stored events with the sentences in them, and the targets that are notified of them.
+#include "heartbeat/incidents/account.hpp"
 #include "heartbeat/incidents/history_exchange.hpp"
 #include "heartbeat/incidents/past.hpp"
 #include "heartbeat/incidents/timeline.hpp"
@@ -24,7 +25,8 @@ void check_events(Input input) {
         INQUEST_ASSERT(answer.size() < 1184);
     if (events.empty()) return;
     const incidents::Past past = look_back(events, events.back().time);
-    for (const incidents::Incident& incident : past.incidents) {
+    const incidents::Account account(incidents::VmHistory(), past.end);
+    for (const incidents::Incident& incident : account.incidents(events)) {
         INQUEST_ASSERT(incident.first + incident.events <= events.size());
         INQUEST_ASSERT(!to_json(incident).empty() && !timeline_of(incident, events).empty());
     }

@@ -2,6 +2,7 @@
 #include "heartbeat/incidents/incident.hpp"
 #include "heartbeat/incidents/old_sentences.hpp"
 #include "heartbeat/incidents/vm_availability.hpp"
+#include "tests/unit/incidents/own_incidents.hpp"
 
 #include <doctest/doctest.h>
 #include <fmt/format.h>
@@ -33,12 +34,12 @@ Event agreed(Duration at, const char* sentence) {
 
 TEST_CASE("incident: it leads with its cost; a crash is an incident, and a move is none") {
     const std::vector<Incident> all =
-        incidents_of({downtime(0s, "running", "crash", 800, R"("Windows \"10\"")"),
-                      downtime(5min, "running", "move", 9000),
-                      {.time = zero + 601s, .peer = "n3", .kind = "verdict", .to = "lost"},
-                      downtime(602s, "down", "node", 2000),
-                      downtime(602s, "down", "node", 2000, "db"),
-                      downtime(602400ms, "running", "node", 2400)});
+        own_incidents({downtime(0s, "running", "crash", 800, R"("Windows \"10\"")"),
+                       downtime(5min, "running", "move", 9000),
+                       {.time = zero + 601s, .peer = "n3", .kind = "verdict", .to = "lost"},
+                       downtime(602s, "down", "node", 2000),
+                       downtime(602s, "down", "node", 2000, "db"),
+                       downtime(602400ms, "running", "node", 2400)});
     REQUIRE(all.size() == 2);
     CHECK(headline(all[0]) == R"(Windows "10" was down for 800ms; it crashed (n3))");
     CHECK(headline(all[1]) == "db is down; web was down for 2.4s; n3 is lost");
@@ -47,7 +48,7 @@ TEST_CASE("incident: it leads with its cost; a crash is an incident, and a move 
 TEST_CASE("incident: no downtime stays open across a restart of inquestd, or after a false alarm") {
     const Event begin = downtime(60s, "down", "unknown", 60000);
     CHECK(cost_text(downtimes_of(std::vector{begin})) == "web is not known to run");
-    CHECK(incidents_of({begin, downtime(70s, "running", "unknown", 0)}).empty());
+    CHECK(own_incidents({begin, downtime(70s, "running", "unknown", 0)}).empty());
     const Event start{.time = zero + 90s, .kind = "lease", .from = "none", .to = "granted"};
     CHECK(cost_text(downtimes_of(std::vector{begin, start})) == "web was down for up to 1m30s");
 }
@@ -56,13 +57,13 @@ TEST_CASE("incident: a node that was fenced lists that; an orderly start is none
     Event back =
         agreed(0s, "n1 began incarnation 2, which proves that the condemned one has ended");
     back.observer = "n1";
-    CHECK(headline(incidents_of({back}).at(0)).starts_with("n1 had failed, and has rejoined"));
+    CHECK(headline(own_incidents({back}).at(0)).starts_with("n1 had failed, and has rejoined"));
     const Event start{
         .time = zero, .peer = "n3", .kind = "verdict", .from = "left", .to = "degraded"};
     Event well{.time = zero + 6s, .peer = "n3", .kind = "verdict", .to = "alive"};
-    CHECK(incidents_of({start, well}).empty());
+    CHECK(own_incidents({start, well}).empty());
     well.time += 1min;
-    CHECK(incidents_of({start, well}).size() == 1);
+    CHECK(own_incidents({start, well}).size() == 1);
 }
 
 TEST_CASE("availability: only the time in the period in which the VM was to run counts") {

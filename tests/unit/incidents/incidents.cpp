@@ -2,6 +2,7 @@
 #include "heartbeat/incidents/old_sentences.hpp"
 #include "heartbeat/incidents/past.hpp"
 #include "heartbeat/incidents/timeline.hpp"
+#include "tests/unit/incidents/own_incidents.hpp"
 
 #include <doctest/doctest.h>
 
@@ -45,7 +46,7 @@ Event lan_a(Duration after, const std::string& peer, const std::string& to) {
 
 std::vector<std::string> headlines(const std::vector<Event>& events) {
     std::vector<std::string> all;
-    for (const Incident& incident : incidents_of(events)) all.push_back(headline(incident));
+    for (const Incident& incident : own_incidents(events)) all.push_back(headline(incident));
     return all;
 }
 
@@ -135,9 +136,9 @@ TEST_SUITE("incidents") {
     }
 
     TEST_CASE("an incident has all events that happened meanwhile, and a name by its begin") {
-        const auto all = incidents_of({agreed(0s, "armed"), agreed(58s, "n4 joined"),
-                                       verdict(60s, "n3", "lost"), agreed(61s, "condemned n3"),
-                                       verdict(90s, "n3", "alive"), agreed(200s, "disarmed")});
+        const auto all = own_incidents({agreed(0s, "armed"), agreed(58s, "n4 joined"),
+                                        verdict(60s, "n3", "lost"), agreed(61s, "condemned n3"),
+                                        verdict(90s, "n3", "alive"), agreed(200s, "disarmed")});
         REQUIRE(all.size() == 1);
         CHECK(id_of(all[0]) == "20261220-000100");
         CHECK(all[0].first == 1);
@@ -161,8 +162,9 @@ TEST_SUITE("incidents") {
     }
 
     TEST_CASE("faults that begin in one second are one incident") {
-        const auto all = incidents_of({verdict(0ms, "n2", "suspect"), verdict(200ms, "n2", "alive"),
-                                       verdict(700ms, "n3", "lost")});
+        const auto all =
+            own_incidents({verdict(0ms, "n2", "suspect"), verdict(200ms, "n2", "alive"),
+                           verdict(700ms, "n3", "lost")});
         REQUIRE(all.size() == 1);
         CHECK(all[0].worst == "lost");
     }
@@ -172,10 +174,10 @@ TEST_SUITE("incidents") {
                                         verdict(120s, "n2", "degraded"),
                                         verdict(121s, "n2", "alive"), verdict(170s, "n3", "lost")};
         for (const char* id : {"20261220-000200", "20261220-000250", ""})
-            CHECK(id_of(find_incident(incidents_of(events), events, id).value()) ==
+            CHECK(id_of(find_incident(own_incidents(events), events, id).value()) ==
                   "20261220-000250");
         for (const char* id : {"20261220-000000", "20261220-000230"})
-            CHECK_FALSE(find_incident(incidents_of(events), events, id).has_value());
+            CHECK_FALSE(find_incident(own_incidents(events), events, id).has_value());
     }
 
     TEST_CASE("a path that never came back is not blamed for later faults") {
@@ -238,7 +240,7 @@ TEST_SUITE("incidents") {
         };
         for (const Row& row : rows) {
             CAPTURE(row.name);
-            const auto all = incidents_of(row.events);
+            const auto all = own_incidents(row.events);
             REQUIRE(all.size() == 1);
             std::string text = timeline_of(all[0], row.events);
             text.erase(0, text.rfind(".\n") + 2);  // the headline, as a comment
@@ -348,7 +350,7 @@ TEST_CASE("incidents: among thousands, each has its own events and downtime") {
                       {lan_a(hour, "n3", "silent"), verdict(hour + 1s, "n3", "lost"),
                        downtime(hour + 9s, "node"), lan_a(hour + 20s, "n3", "fresh"),
                        verdict(hour + 20s, "n3", "alive"), downtime(hour + 30min, "crash")});
-    const std::vector<Incident> all = incidents_of(events);
+    const std::vector<Incident> all = own_incidents(events);
     REQUIRE(all.size() == 2 * hours);
     for (std::size_t i = 0; i < all.size(); ++i) {
         const bool is_loss = i % 2 == 0;

@@ -3,6 +3,7 @@
 #include "heartbeat/incidents/old_sentences.hpp"
 #include "heartbeat/incidents/past.hpp"
 #include "heartbeat/incidents/timeline.hpp"
+#include "tests/unit/incidents/own_incidents.hpp"
 
 #include <doctest/doctest.h>
 #include <fmt/format.h>
@@ -32,9 +33,9 @@ std::vector<Event> read_log(const std::string& name,
 
 /// All that the programs conclude from a log.
 std::string conclusions(const std::vector<Event>& events) {
-    Past past = look_back(events, events.back().time);
+    const Past past = look_back(events, events.back().time);
     std::string text;
-    for (Incident& incident : past.incidents) {
+    for (Incident& incident : own_incidents(events)) {
         // A headline may quote a verdict's sentence.
         for (NodeFault& fault : incident.faults) fault.reason.clear();
         text += to_json(incident) + timeline_of(incident, events);
@@ -74,7 +75,7 @@ TEST_CASE("recorded log: that of 0.4 gives the incidents that 0.4 listed") {
     std::ifstream file(RECORDED_REPLIES "/compat/095efd3/json/incident_list.json");
     std::vector<std::string> then, today;
     for (std::string line; std::getline(file, line);) then.push_back(line);
-    for (const Incident& one : incidents_of(read_log("compat/095efd3/json/events_since_1h.json")))
+    for (const Incident& one : own_incidents(read_log("compat/095efd3/json/events_since_1h.json")))
         today.push_back(to_json(one));
     CHECK(today == then);
 }
