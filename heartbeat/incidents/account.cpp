@@ -225,6 +225,8 @@ std::vector<Incident> Account::incidents(const std::vector<Event>& own, Wall sin
     std::erase_if(shared, [&](const Downtime& one) { return one.end.value_or(now_) < origin; });
     add_failovers(faults, shared);
     for (const Gap& gap : gaps_) {
+        // Without the verdicts of its time, an orderly restart would look like a fault.
+        if (gap.end < origin) continue;
         if (const auto fault = fault_of(gap)) faults.push_back(*fault);
     }
     for (const auto& [part, some] : parts_) faults.insert(faults.end(), some.begin(), some.end());

@@ -6,7 +6,6 @@
 
 #include <algorithm>
 #include <chrono>
-#include <iterator>
 #include <set>
 #include <sstream>
 #include <utility>
@@ -39,6 +38,10 @@ std::string mark_text(std::uint64_t key, const VmHistory::Record& record) {
                        mark.since.time_since_epoch().count(), mark.vm, mark.state, mark.name);
 }
 
+bool is_note(const VmMark& mark) {
+    return mark.name.size() >= 3 && mark.name[0] == '\t' && !mark.is_wanted();
+}
+
 /// The coordinator saw the VM run until `seen` began, so a wrong clock has dated `last`.
 bool is_misdated(const VmMark& last, const VmMark& seen, const VmSurvey& survey) {
     // A guest without its network still runs, so it can fail later.
@@ -56,7 +59,7 @@ std::uint64_t history_hash(std::string_view bytes) {
 }
 
 std::optional<HistoryNote> note_in(const VmMark& mark) {
-    if (mark.name.size() < 3 || mark.name[0] != '\t' || mark.is_wanted()) return std::nullopt;
+    if (!is_note(mark)) return std::nullopt;
     HistoryNote note{.kind = static_cast<NoteKind>(mark.name[1]), .since = mark.since};
     std::istringstream fields(mark.name.substr(3));
     for (std::string* field : {&note.subject, &note.state, &note.detail})
@@ -240,13 +243,34 @@ void VmHistory::merge(std::string_view lines) {
     trim();
 }
 
+VmHistory::Share VmHistory::share_of(const VmMark& mark) {
+    if (!is_note(mark)) return Share::vms;
+    const auto kind = static_cast<NoteKind>(mark.name[1]);
+    const bool is_fault =
+        kind == NoteKind::verdict || kind == NoteKind::fence || kind == NoteKind::part;
+    return is_fault ? Share::faults : Share::vms;
+}
+
+std::uint64_t VmHistory::first_kept(Share share) const {
+    if (records_.size() <= marks_max_) return 0;
+    std::size_t count = 0;
+    std::uint64_t first = 0;
+    for (auto one = records_.rbegin(); one != records_.rend(); ++one) {
+        if (share_of(one->second.mark) != share) continue;
+        if (++count > marks_max_) return first;
+        first = one->first;
+    }
+    return 0;
+}
+
+/// No fault outlasts the record of the VMs, since its incident would lack the downtimes.
 void VmHistory::trim() {
-    if (!is_full()) return;
+    const std::uint64_t first = first_kept(Share::vms);
     std::set<std::uint64_t> seen;
-    auto old =
-        std::next(records_.begin(), static_cast<std::ptrdiff_t>(records_.size() - marks_max_));
+    auto old = records_.lower_bound(std::max(first, first_kept(Share::faults)));
     while (old != records_.begin()) {
         const VmMark& mark = (--old)->second.mark;
+        if (old->first >= first && share_of(mark) == Share::vms) continue;
         const bool is_gone = mark.vm != 0 && mark.state == "unguarded";
         if (seen.insert(mark.vm).second && !is_gone) continue;
         hash_ -= old->second.hash;
@@ -255,10 +279,7 @@ void VmHistory::trim() {
 }
 
 std::optional<Wall> VmHistory::begin_time(Wall now) const {
-    if (records_.empty()) return std::nullopt;
-    const std::size_t old = is_full() ? records_.size() - marks_max_ : 0;
-    const std::uint64_t first =
-        std::next(records_.begin(), static_cast<std::ptrdiff_t>(old))->first;
+    const std::uint64_t first = first_kept(Share::vms);
     for (const auto* one : counted(now)) {
         if (one->first >= first) return one->second.mark.since;
     }

@@ -26,7 +26,7 @@ inline constexpr std::size_t history_marks_max = 20'000;
 
 /// inquestd keeps this file in its state folder, and a copy for `inquest report` beside its socket.
 inline constexpr const char* vm_history_file = "vm-history";
-inline constexpr std::size_t vm_history_bytes_max = std::size_t{16} << 20U;
+inline constexpr std::size_t vm_history_bytes_max = std::size_t{32} << 20U;
 
 /// From `since` on the VM is in this state, whatever earlier marks say of that time.
 struct VmMark {
@@ -62,7 +62,8 @@ class VmHistory {
     /// The key orders the marks as they were written.
     using Records = std::map<std::uint64_t, Record>;
 
-    /// It keeps so many marks, and of the older ones the last of each guarded VM.
+    /// It keeps so many marks, and of the older ones the last of each guarded VM. The notes on
+    /// faults count apart, up to the same number, so that a node that flaps displaces only those.
     explicit VmHistory(std::size_t marks_max = history_marks_max) : marks_max_(marks_max) {}
 
     /// Adds a mark for all that differs from the history.
@@ -82,15 +83,19 @@ class VmHistory {
     std::uint64_t hash() const { return hash_; }
     /// It rises with each new mark.
     std::uint64_t revision() const { return revision_; }
-    bool is_full() const { return records_.size() > marks_max_; }
-    /// The history is complete from this time on.
+    bool is_full() const { return first_kept(Share::vms) != 0; }
+    /// The record of the VMs is complete from this time on.
     std::optional<Wall> begin_time(Wall now) const;
     std::string text() const;
 
  private:
-    const VmMark& append(const VmMark& mark, Wall now);
+    enum class Share : std::uint8_t { vms, faults };
     using Latest = std::map<std::uint64_t, const VmMark*>;
 
+    static Share share_of(const VmMark& mark);
+    /// The oldest key that fits that share; 0 if all fit.
+    std::uint64_t first_kept(Share share) const;
+    const VmMark& append(const VmMark& mark, Wall now);
     void mark_begin(const VmSurvey& survey);
     void mark_gap(const VmSurvey& survey);
     std::set<std::uint64_t> record_notes(const VmSurvey& survey, Latest& latest);

@@ -203,6 +203,38 @@ TEST_CASE("account: after recover-quorum the downtime counts from the loss of th
                                      "quorum for up to 6m40s"});
 }
 
+TEST_CASE("account: a node that flaps displaces only older faults") {
+    Night night;
+    for (const auto& one : night.verdicts) night.tell(one.first, "left", 20s);
+    night.survey(30s, {.follows_gap = true});
+    night.web = {1, "web", "crash", zero + 100s};
+    night.survey(101s);
+    night.run_web(110s, "n2");
+    for (Duration at = 200s; at < 3200s; at += 100s) {
+        night.verdicts["n3"] = "suspect";
+        night.survey(at);
+        night.verdicts["n3"] = "alive";
+        night.survey(at + 1s);
+    }
+    const std::string all = night.history.text();
+    night.history = VmHistory(20);
+    night.history.merge(all);
+    CHECK(night.availability().wanted == 1h);
+    CHECK(night.availability().down == 10s);
+    CHECK(night.headlines() == Texts(10, "n3 was suspect for 1s, and has recovered"));
+
+    // The node's own events tell what is older than the record of the VMs.
+    for (int i = 0; i < 20; ++i) {
+        night.web = {1, "web", i % 2 == 0 ? "stopped" : "running", zero + 3300s + i * 1s};
+        night.survey(3300s + i * 1s);
+    }
+    const Event own{.time = zero + 3200s,
+                    .kind = "downtime",
+                    .to = "running",
+                    .facts = "cause=crash down_ms=4000 exact=yes vm=web"};
+    CHECK(night.headlines({own}) == Texts{"web was down for 4s; it crashed"});
+}
+
 TEST_CASE("account: a restart of all daemons is no incident") {
     Night night;
     for (const auto& one : night.verdicts) night.tell(one.first, "left", 100s);
