@@ -2,7 +2,6 @@
 
 #include "heartbeat/base/shell_word.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
-#include "heartbeat/incidents/downtime.hpp"
 #include "heartbeat/wire/bytes/sanitize.hpp"
 
 #include <fmt/chrono.h>
@@ -23,6 +22,8 @@ using Lines = std::vector<std::string>;
 constexpr std::size_t subject_bytes_max = 200;
 constexpr std::size_t item_bytes_max = 600;
 constexpr std::size_t items_max = 20;
+/// The status shows a failure so soon after its first event.
+constexpr Duration shown_within = std::chrono::seconds(5);
 
 bool tells_of_recovery(const incidents::Event& event) {
     constexpr EntryFact steps[] = {
@@ -64,18 +65,54 @@ bool is_power_cut(const News& news) {
     return std::ranges::any_of(news.begun, is_it) || std::ranges::any_of(news.ended, is_it);
 }
 
+/// Both have ended, and measure the same outage.
+bool is_same(const Downtime& one, const Downtime& other) {
+    return one.end && other.end && one.begin < *other.end && other.begin < *one.end &&
+           one.vm == other.vm;
+}
+
+bool is_among(const Downtime& one, const std::vector<Downtime>& all) {
+    return std::ranges::any_of(all, [&](const Downtime& other) { return is_same(one, other); });
+}
+
+/// This node's downtimes as the history has them, and those that no node could measure.
+std::vector<Downtime> downtimes_since(Wall since, const std::vector<Downtime>& own,
+                                      const std::vector<Downtime>& shared) {
+    std::vector<Downtime> all;
+    for (const Downtime& one : shared) {
+        const auto seen =
+            std::ranges::find_if(own, [&](const Downtime& each) { return is_same(one, each); });
+        if (seen != own.end()) {
+            Downtime& taken = all.emplace_back(one);
+            // A coordinator of release 0.5 records no nodes.
+            if (taken.node.empty()) taken.node = seen->node;
+            if (taken.new_node.empty()) taken.new_node = seen->new_node;
+        } else if (!one.is_exact && one.end && *one.end >= since) {
+            all.push_back(one);
+        }
+    }
+    for (const Downtime& one : own) {
+        if (!is_among(one, shared)) all.push_back(one);
+    }
+    std::ranges::stable_sort(all, {}, &Downtime::begin);
+    return all;
+}
+
 class Story {
  public:
-    Story(const News& news, const std::vector<incidents::Event>& events, const Observation& seen)
+    Story(const News& news, const std::vector<incidents::Event>& events, const Observation& seen,
+          const std::vector<Downtime>& shared)
         : news_(news), seen_(seen), events_(events) {
         for (const auto* list : {&news.begun, &news.ended}) {
             for (const Tracked& one : *list) {
                 if (one.problem.is_failure) names_.insert(one.problem.node + one.problem.vm);
             }
         }
-        for (const Downtime& one : incidents::downtimes_of(events)) {
+        for (const Downtime& one :
+             downtimes_since(story_begin(news), incidents::downtimes_of(events), shared)) {
             // A VM without a node was down before this node began to measure.
-            const bool has_node_failed = !one.node.empty() && names_.contains(one.node);
+            const bool has_node_failed = (!one.node.empty() && names_.contains(one.node)) ||
+                                         (!one.is_exact && is_power_cut(news));
             if (names_.contains(one.vm) || (has_node_failed && !incidents::is_planned(one.cause)))
                 downtimes_.push_back(one);
         }
@@ -132,12 +169,7 @@ class Story {
         for (const auto* list : {&news_.begun, &news_.ended}) {
             for (const Tracked& one : *list) {
                 const Problem& problem = one.problem;
-                Wall begin = one.begin;
-                for (const Downtime& down : downtimes_) {
-                    const bool is_on_node = !problem.node.empty() && down.node == problem.node;
-                    if (down.vm == problem.vm || (problem.is_failure && is_on_node))
-                        begin = std::min(begin, down.begin);
-                }
+                const Wall begin = begin_of(one);
                 std::string line = time_text(begin) + " " + problem.what +
                                    (problem.why.empty() ? "" : ": " + problem.why) + ".";
                 if (one.end && !(problem.is_notable && problem.over == problem.what))
@@ -199,6 +231,21 @@ class Story {
     }
 
  private:
+    /// A failure dates from the downtime in which it was noticed, and from no earlier one.
+    Wall begin_of(const Tracked& one) const {
+        const Problem& problem = one.problem;
+        Wall begin = one.begin;
+        for (const Downtime& down : downtimes_) {
+            if (down.begin > one.begin || (down.end && *down.end < one.begin - shown_within))
+                continue;
+            const bool is_on_node = !problem.node.empty() && down.node == problem.node;
+            const bool is_cut = is_power_cut(one) && !down.is_exact;
+            if (down.vm == problem.vm || (problem.is_failure && is_on_node) || is_cut)
+                begin = down.begin;
+        }
+        return begin;
+    }
+
     std::vector<Downtime> labelled() const {
         std::vector<Downtime> all = downtimes_;
         for (Downtime& one : all) {
@@ -243,11 +290,19 @@ Wall story_begin(const News& news) {
             if (one.problem.is_failure) begin = std::min(begin, one.begin);
         }
     }
-    // The status shows a failure a few seconds after its first event, and a power cut later still.
-    return begin - std::chrono::seconds(is_power_cut(news) ? 30 : 5);
+    // A power cut is noticed later than any other failure.
+    return begin - (is_power_cut(news) ? std::chrono::seconds(30) : shown_within);
 }
 
-Message compose(News news, const Observation& seen, const std::vector<incidents::Event>& events) {
+bool is_history_behind(const std::vector<incidents::Event>& events,
+                       const std::vector<Downtime>& shared) {
+    return std::ranges::any_of(incidents::downtimes_of(events), [&](const Downtime& one) {
+        return one.end && !is_among(one, shared);
+    });
+}
+
+Message compose(News news, const Observation& seen, const std::vector<incidents::Event>& events,
+                const std::vector<Downtime>& shared) {
     for (Tracked& one : news.ended) {
         const std::string& node = one.problem.node;
         if (one.told_begin.empty() && !one.problem.over.empty() &&
@@ -259,7 +314,7 @@ Message compose(News news, const Observation& seen, const std::vector<incidents:
         one.problem.over = node + " was removed";
         one.problem.afterwards.clear();
     }
-    const Story story(news, events, seen);
+    const Story story(news, events, seen, shared);
     const bool is_over = news.begun.empty() && !story.has_open_downtime();
     const bool has_new_failure =
         std::ranges::any_of(news.begun, [](const Tracked& one) { return one.problem.is_failure; });

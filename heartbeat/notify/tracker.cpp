@@ -73,23 +73,25 @@ std::vector<std::string> topics_of(const News& news) {
     return words;
 }
 
-std::optional<Problem> problem_of_cold_start(const std::string& node,
+std::optional<Problem> problem_of_cold_start(const std::string& node, const Boots& boots,
                                              const std::vector<incidents::Event>& events) {
     const Tracked all{.problem = power_cut(node)}, own{.problem = unclean_boot(node)};
-    bool is_told = false, was_missed = false, was_condemned = false;
+    bool is_after_cut = false, is_told = false, was_missed = false, was_condemned = false;
     // A node applies its last entries again when it starts, so only the latest of a kind counts.
     for (const incidents::Event& event : events) {
         const std::string topics = fact_of(event, "topics");
         const auto has = [&](char sign, const Tracked& one) {
             return topics.find(topic(sign, one)) != std::string::npos;
         };
-        is_told = is_told || (has('-', all) && event.peer != node);
+        is_told = is_told || (is_after_cut && has('-', all));
         was_missed = (was_missed || has('+', own)) && !has('-', own);
         if (accepted_entry(event) != EntryFact::incarnation_begun) continue;
-        if (fact_of(event, "node") == node)
-            was_condemned = fact_of(event, "was") == "condemned";
-        else
-            is_told = false;
+        const std::string booted = fact_of(event, "node");
+        if (booted == node) was_condemned = fact_of(event, "was") == "condemned";
+        // A host that still runs in this boot has seen no power cut since.
+        const auto boot = boots.find(booted);
+        if (boot != boots.end() && std::to_string(boot->second) == fact_of(event, "incarnation"))
+            is_after_cut = true;
     }
     if (was_missed || was_condemned) return own.problem;
     return is_told ? std::nullopt : std::optional(all.problem);

@@ -51,8 +51,8 @@ struct News {
 std::vector<std::string> topics_of(const News& news);
 
 /// What a node tells of a boot without a shutdown, if the other hosts have booted too. `events`
-/// reach from before that boot until it has rejoined. Nothing: another node has told of it.
-std::optional<Problem> problem_of_cold_start(const std::string& node,
+/// reach from before that boot until it has rejoined. Nothing: the power cut has been told.
+std::optional<Problem> problem_of_cold_start(const std::string& node, const Boots& boots,
                                              const std::vector<incidents::Event>& events);
 
 class Tracker {

@@ -1,10 +1,12 @@
 #include "heartbeat/notify/daemon/notifier.hpp"
 
 #include "heartbeat/base/files/own_file.hpp"
+#include "heartbeat/base/files/reading.hpp"
 #include "heartbeat/base/service/log_line.hpp"
 #include "heartbeat/base/service/shortage_watch.hpp"
 #include "heartbeat/core/node/transition.hpp"
 #include "heartbeat/health/host/asking.hpp"
+#include "heartbeat/incidents/account.hpp"
 #include "heartbeat/notify/daemon/delivery.hpp"
 #include "heartbeat/notify/message.hpp"
 #include "heartbeat/notify/target.hpp"
@@ -35,10 +37,20 @@ constexpr std::size_t state_bytes_max = 16 << 20;
 constexpr std::uint64_t slow_ticks = 15;
 /// By then a node that has joined a quorum has applied what it missed.
 constexpr std::uint64_t catch_up_ticks = 5;
+/// A message waits so long for the cluster's history. With its delivery, that fits one turn.
+constexpr std::uint64_t held_ticks_max = 5;
 
 /// False after `inquest reset-node`.
 bool is_node(const Folders& folders) {
     return ::access((folders.etc / "cluster.toml").c_str(), F_OK) == 0 || errno != ENOENT;
+}
+
+std::vector<incidents::Downtime> shared_downtimes(const Folders& folders, Wall now) {
+    incidents::VmHistory history;
+    history.merge(
+        files::read_whole(folders.run / incidents::vm_history_file, incidents::vm_history_bytes_max)
+            .value_or(""));
+    return incidents::Account(history, now).downtimes();
 }
 
 }  // namespace
@@ -143,7 +155,7 @@ void Notifier::observe_boots(const api::Status& status, Observation& seen) {
     for (const auto& [name, incarnation] : boots) record_.boots[name] = incarnation;
     if (!cold_start_due_ || ticks_ < *cold_start_due_) return;
     cold_start_due_.reset();
-    if (auto problem = problem_of_cold_start(seen.node, daemon_.story_since(started_ - 10s)))
+    if (auto problem = problem_of_cold_start(seen.node, boots, daemon_.story_since(started_ - 1h)))
         seen.problems.push_back(std::move(*problem));
 }
 
@@ -183,8 +195,15 @@ void Notifier::tick() {
 void Notifier::start_deliveries(const Observation& seen, Wall now) {
     for (const auto& [name, settings] : record_.targets) {
         const auto news = sending_.contains(name) ? std::nullopt : tracker_.due(name, now);
+        held_[name] = news ? held_[name] + 1 : 0;
         if (!news) continue;
-        const Message message = compose(*news, seen, daemon_.story_since(story_begin(*news)));
+        const std::vector<incidents::Event> events = daemon_.story_since(story_begin(*news));
+        std::vector<incidents::Downtime> shared;
+        if (seen.has_quorum) {
+            shared = shared_downtimes(folders_, now);
+            if (held_[name] <= held_ticks_max && is_history_behind(events, shared)) continue;
+        }
+        const Message message = compose(*news, seen, events, shared);
         service::log_line(program_name,
                           fmt::format("target={} sending: {}", name, message.subject));
         sending_[name] = {

@@ -72,6 +72,7 @@ class Notifier {
     NodeRecord record_;
     Tracker tracker_;
     std::map<std::string, Sending> sending_;
+    std::map<std::string, std::uint64_t> held_;  ///< ticks since a target's message became due
     struct SlowReplies {
         api::Vms vms;
         api::Paths paths;

@@ -44,16 +44,14 @@ def test_a_power_cut_gives_two_messages(lab: Lab) -> None:
     await_boot(lab, "vm1", 2)
 
     first = await_message(lab, "admin@example.org", 1)
-    subject = r"\[lab] vm1 was down for (\S+)s; n3 failed and was fenced"
+    subject = r"\[lab] (vm1 was down for \S+); n3 failed and was fenced"
     cost = re.fullmatch(subject, first["subject"])
     assert cost, first
     for words in ("condemned n3", "switched n3 off", "vm1 runs again", "inquest fence on n3"):
         expect(words in first["text"], f"the first message says '{words}'")
     expect(json.loads(await_message(lab, "/hook", 1)["text"])["sender"] == "n2", "n2 steps in")
     shown = lab.must("n1", "inquest", "incident", "show").out
-    told = re.search(r"  vm1 was down for ([\d.]+)s", shown.splitlines()[0])
-    # The message has its sender's measurement, and the incident the coordinator's.
-    expect(told and abs(float(told[1]) - float(cost[1])) <= 1, f"it leads with its cost: {shown}")
+    expect(shown.split("  ", 1)[1].startswith(cost[1]), f"it leads with its cost: {shown}")
     (row,) = ask(lab, "n1", "report")["vms"]
     print(lab.must("n1", "inquest", "report").out)
     causes = [one["cause"] for one in row["causes"]]

@@ -105,15 +105,18 @@ TEST_CASE("tracker: a power cut is told only if no host has outlasted it, and no
     };
     const auto told = [&](const News& news) { return agreed("topics=" + topics_of(news).at(0)); };
     const auto key = [](const std::vector<incidents::Event>& events) {
-        return problem_of_cold_start("n3", events).value_or(Problem{}).key;
+        return problem_of_cold_start("n3", {{"n1", 5}, {"n2", 9}}, events).value_or(Problem{}).key;
     };
     const incidents::Event cut = told({.ended = {Tracked{.problem = power_cut("n1")}}});
     const incidents::Event missed = told({.begun = {Tracked{.problem = fenced("n3")}}});
-    CHECK(key({boot("node=n1"), boot("node=n3")}) == power_cut_key);
-    CHECK(key({cut, boot("node=n1"), boot("node=n3")}) == power_cut_key);
-    CHECK(key({boot("node=n1"), cut, boot("node=n3")}).empty());
-    CHECK(key({missed, boot("node=n1"), boot("node=n3")}) == "node:n3");
-    CHECK(key({boot("node=n1"), boot("node=n3 was=condemned")}) == "node:n3");
+    const incidents::Event n1 = boot("node=n1 incarnation=5"), n3 = boot("node=n3");
+    CHECK(key({n1, n3}) == power_cut_key);
+    CHECK(key({boot("node=n1 incarnation=4"), cut, n1, n3}) == power_cut_key);
+    CHECK(key({n1, cut, n3}).empty());
+    // n2 has crashed after the message.
+    CHECK(key({n1, boot("node=n2 incarnation=8"), cut, boot("node=n2 incarnation=9"), n3}).empty());
+    CHECK(key({missed, n1, n3}) == "node:n3");
+    CHECK(key({n1, boot("node=n3 was=condemned")}) == "node:n3");
 }
 
 TEST_CASE("tracker: the next node sends what the first cannot, and the first then drops it") {

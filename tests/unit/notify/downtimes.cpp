@@ -1,0 +1,71 @@
+// Which figures a message gives for the downtimes.
+#include "heartbeat/notify/message.hpp"
+
+#include <doctest/doctest.h>
+#include <fmt/format.h>
+
+#include <chrono>
+#include <string>
+#include <vector>
+
+namespace inquest::notify::downtimes_test {
+namespace {
+
+using namespace std::chrono_literals;
+using incidents::Downtime;
+
+constexpr Wall zero{1000h};
+
+incidents::Event runs_again(Duration at, const char* cause, int ms) {
+    return {.time = zero + at,
+            .peer = "n3",
+            .kind = "downtime",
+            .to = "running",
+            .facts = fmt::format("cause={} down_ms={} exact=yes on=n1 vm=web", cause, ms)};
+}
+
+Downtime shared(const char* vm, const char* cause, Duration begin, Duration end) {
+    return {.vm = vm, .cause = cause, .begin = zero + begin, .end = zero + end};
+}
+
+Tracked ended(const Problem& problem, Duration begin) {
+    return {.problem = problem, .begin = zero + begin, .end = zero + begin + 1s};
+}
+
+Observation in_cluster() { return {.cluster = "lab", .node = "n1", .has_quorum = true}; }
+
+}  // namespace
+
+TEST_CASE("message: a downtime has the figure of the cluster's history, once that has its end") {
+    const Problem lost{.key = "node:n3", .node = "n3", .is_failure = true, .what = "n3 failed"};
+    const News news{.begun = {Tracked{.problem = lost, .begin = zero + 101s}}, .time = zero + 120s};
+    const std::vector events{runs_again(106s, "node", 5700)};
+    std::vector history{shared("web", "crash", 10s, 20s), shared("web", "node", 100s, 105900ms)};
+    CHECK_FALSE(is_history_behind(events, history));
+    const Message message = compose(news, in_cluster(), events, history);
+    CHECK(message.subject == "[lab] web was down for 5.9s; n3 failed");
+    CHECK(message.body.find(", and then ran on n1.") != std::string::npos);
+
+    history.back().end.reset();
+    CHECK(is_history_behind(events, history));
+    CHECK(compose(news, in_cluster(), events, history).subject ==
+          "[lab] web was down for 5.7s; n3 failed");
+}
+
+TEST_CASE("message: a power cut and a crash after it both count, and each has its own time") {
+    const std::vector events{runs_again(110s, "start", 9000), runs_again(114s, "crash", 2000)};
+    const Problem crash = problem_in(events.back(), in_cluster()).value();
+    const News news{.ended = {ended(crash, 115s), ended(power_cut("n1"), 105s)},
+                    .time = zero + 150s};
+    std::vector history{shared("db", "node", 40s, 108s), shared("web", "node", 40s, 110s),
+                        shared("web", "crash", 112s, 114s)};
+    history[0].is_exact = history[1].is_exact = false;
+    const Message message = compose(news, in_cluster(), events, history);
+    CHECK(message.subject ==
+          "[lab] Resolved: db was down for up to 1m08s, web for up to 1m12s; the whole cluster "
+          "restarted after a power cut or a crash; web failed on n3");
+    CHECK(message.body.find(":40 the whole cluster restarted") != std::string::npos);
+    CHECK(message.body.find(":52 web failed on n3") != std::string::npos);
+}
+
+}  // namespace inquest::notify::downtimes_test
