@@ -13,6 +13,7 @@ namespace {
 void add_timeout(CLI::App* verb, LifeOptions& typed) {
     verb->add_option("--timeout", typed.timeout, "maximum time to wait")
         ->check(is_length)
+        ->each([&typed](const std::string&) { typed.has_timeout = true; })
         ->capture_default_str();
 }
 

@@ -18,6 +18,7 @@ struct LifeOptions {
     std::string profile = "default";
     std::string expires = "1h";
     std::string timeout = "30s";
+    bool has_timeout = false;  ///< it was typed, so the command also waits for a node that is away
     std::optional<std::filesystem::path> output;  ///< invite: the token goes there
     std::string file;  ///< join: "-" is standard input; config; ledger backup; disk: what is meant
     std::string part;  ///< setup: the part of a plan that another `inquest setup` asks for

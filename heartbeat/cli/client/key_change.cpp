@@ -1,6 +1,8 @@
 #include "heartbeat/cli/client/key_change.hpp"
 
 #include "heartbeat/cli/client/agreeing.hpp"
+#include "heartbeat/cli/client/asking.hpp"
+#include "heartbeat/cli/text/stop_text.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -39,6 +41,14 @@ std::string blocker(const Json& ledger) {
                        missing.size() == 1 ? "is" : "are");
 }
 
+bool waits_in_vain(const Command& command, const Json& ledger) {
+    const Names missing = missing_members(ledger);
+    if (command.life.has_timeout || missing.empty()) return false;
+    const auto status = ask_or_empty<api::Status>(command);
+    return std::ranges::any_of(missing,
+                               [&](const std::string& name) { return stays_away(status, name); });
+}
+
 Names invited_nodes(const Json& ledger, bool has_expired) {
     Names names;
     for (const Json& member : list_of(ledger, "members")) {
@@ -69,7 +79,8 @@ bool key_waits(const Json& ledger) {
                        [](const Json& key) { return flag_of(key, "waits"); });
 }
 
-std::optional<Json> ledger_after_key_change(const Command& command, Waiting& waiting) {
+Or<Json> ledger_after_key_change(const Command& command, const std::string& what,
+                                 const std::string& next, Waiting& waiting) {
     for (bool has_warned = false;;) {
         const Or<Json> now = ledger(command);
         if (now && !key_waits(*now)) return *now;
@@ -77,16 +88,19 @@ std::optional<Json> ledger_after_key_change(const Command& command, Waiting& wai
             tell_open_tokens(*now);
             has_warned = true;
         }
-        if (!waiting.goes_on(now ? blocker(*now) : now.error().error.what)) return std::nullopt;
+        if (now && waits_in_vain(command, *now))
+            return tl::unexpected(wire::ErrorReply{{what, "it waits for " + blocker(*now), next},
+                                                   wire::Exit::degraded});
+        if (!waiting.goes_on(now ? blocker(*now) : now.error().error.what))
+            return tl::unexpected(waiting.ended(what, next, wire::Exit::degraded));
     }
 }
 
 wire::Exit wait_for_key(const Command& command, const std::string& what, Waiting& waiting) {
-    const std::optional<Json> after = ledger_after_key_change(command, waiting);
-    if (!after)
-        return refused(waiting.ended(
-            what, "it takes effect automatically when each missing node is back, or is removed",
-            wire::Exit::degraded));
+    const Or<Json> after = ledger_after_key_change(
+        command, what,
+        "it takes effect automatically when each missing node is back, or is removed", waiting);
+    if (!after) return refused(after.error());
     tell_void_tokens(*after);
     return wire::Exit::healthy;
 }

@@ -2,10 +2,10 @@
 #pragma once
 
 #include "heartbeat/cli/arguments/command_line.hpp"
+#include "heartbeat/cli/client/conversation.hpp"
 #include "heartbeat/cli/client/waiting.hpp"
 #include "heartbeat/cli/text/reply.hpp"
 
-#include <optional>
 #include <string>
 
 namespace inquest::cli {
@@ -13,8 +13,10 @@ namespace inquest::cli {
 /// Is a new key agreed on that does not sign yet? By inquestd's answer to `ledger`.
 bool key_waits(const Json& ledger);
 
-/// The first answer to `ledger` in which no key waits; none if the time runs out.
-std::optional<Json> ledger_after_key_change(const Command& command, Waiting& waiting);
+/// The first answer to `ledger` in which no key waits; it refuses with `what` and `next` when the
+/// time runs out, and without `--timeout` as soon as the key waits for a node that stays away.
+Or<Json> ledger_after_key_change(const Command& command, const std::string& what,
+                                 const std::string& next, Waiting& waiting);
 
 /// Healthy: it signs. Degraded: it is agreed on and still waits for members that are not reached;
 /// it takes over by itself when they are back or removed. `what` begins that message.

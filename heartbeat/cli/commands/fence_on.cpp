@@ -6,6 +6,7 @@
 #include "heartbeat/cli/client/catching_up.hpp"
 #include "heartbeat/cli/client/confirming.hpp"
 #include "heartbeat/cli/commands/life.hpp"
+#include "heartbeat/cli/text/stop_text.hpp"
 
 #include <chrono>
 
@@ -34,6 +35,11 @@ Or<bool> request_power_on(const Command& command, const std::string& what, Waiti
                                         {EntryRefusal::being_fenced, EntryRefusal::owned});
         if (!agreed) return tl::unexpected(agreed.error());
         if (agreed->refusal == EntryRefusal::none) return true;
+        if (agreed->refusal == EntryRefusal::owned && !command.life.has_timeout) {
+            if (const auto end = early_end_of_power_on(ask_or_empty<api::Status>(command), name,
+                                                       what, waiting.left()))
+                return tl::unexpected(*end);
+        }
         const char* const blocker = agreed->refusal == EntryRefusal::owned
                                         ? "its fencing, since it still owns VMs"
                                         : "an earlier order to its fence devices to end";

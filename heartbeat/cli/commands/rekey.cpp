@@ -18,12 +18,13 @@ namespace inquest::cli {
 namespace {
 
 std::optional<wire::ErrorReply> follow_earlier_change(const Command& command, Waiting& waiting) {
-    say("an earlier key change is under way; this one follows it\n");
-    if (!ledger_after_key_change(command, waiting))
-        return waiting.ended("the earlier key change has not ended",
-                             "it ends when each missing node is back, or is removed; then run "
-                             "`inquest rekey` again if you distrust that key",
-                             wire::Exit::degraded);
+    say("an earlier key change is under way, and has to end first\n");
+    const Or<Json> ended =
+        ledger_after_key_change(command, "the earlier key change has not ended",
+                                "it ends when each missing node is back, or is removed; then run "
+                                "`inquest rekey` again if you distrust that key",
+                                waiting);
+    if (!ended) return ended.error();
     const Or<ClusterState> settings = agreed_settings(command);
     if (!settings) return settings.error();
     // The next key drops the previous one, whose beats may still be under way, or on the disk.

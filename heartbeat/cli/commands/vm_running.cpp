@@ -190,11 +190,8 @@ std::optional<wire::Exit> override_veto(const Command& command, const std::strin
     const std::string& name = command.vm.name;
     const Or<VmAnswer> vm = guarded_vm(command, what);
     if (!vm) return refused(vm.error());
-    if (vm->state != api::VmState::vetoed)
-        return refused(
-            what, "no sign of life keeps it from being started: it is " + vm->state.text(),
-            "leave --override-veto out; `inquest explain " + shell_name(name) + "` says more");
-    const std::string prompt = name + " gives signs of life elsewhere: " + vm->why +
+    if (const auto refusal = override_refusal(*vm, what)) return refused(*refusal);
+    const std::string prompt = name + " may already run elsewhere: " + vm->why +
                                ".\n"
                                "If it runs there, and is started here too, both destroy its disk. "
                                "Look for it on every host that reaches\n"

@@ -1,6 +1,7 @@
 #include "heartbeat/cli/text/stop_text.hpp"
 
 #include "heartbeat/core/settings/text_format.hpp"
+#include "heartbeat/health/rules.hpp"
 
 #include <algorithm>
 #include <string>
@@ -8,6 +9,21 @@
 
 namespace inquest::cli {
 namespace {
+
+constexpr std::chrono::seconds restart_within{5};
+
+/// The node is condemned, and each of its fence devices has had its try in vain.
+bool is_unfenced(const api::Peer& peer) {
+    return peer.condemned && !peer.condemned->is_fencing && peer.condemned->receipt.empty();
+}
+
+/// Also true for a power-on that is due. Only a condemnation shows that an order is an old one.
+bool is_powered_on(const api::Peer& peer) {
+    if (peer.condemned && peer.condemned->receipt == Receipt::power_off)
+        return peer.condemned->stays_off.empty();
+    return peer.power_on && peer.power_on->stage != PowerOn::Stage::failed &&
+           (!peer.condemned || peer.power_on->entry > peer.condemned->entry);
+}
 
 bool is_living(const api::Status& status, const std::string& node) {
     const api::Peer* peer = find_peer(status, node);
@@ -58,14 +74,39 @@ std::optional<wire::ErrorReply> early_end_of_stop(const api::Status& status,
 std::optional<wire::ErrorReply> wait_for_person(const api::Status& status, const api::Vm& vm,
                                                 const std::string& what) {
     const api::Peer* owner = find_peer(status, vm.owner.value_or(""));
-    if (owner == nullptr || is_up(*owner) || !owner->condemned || owner->self_fence_left ||
-        owner->condemned->is_fencing || !owner->condemned->receipt.empty())
+    if (owner == nullptr || is_up(*owner) || !is_unfenced(*owner) || owner->self_fence_left)
         return std::nullopt;
     return wire::ErrorReply{
         {what, owner->name + " owns " + label(vm) + " and is lost, and nothing has fenced it",
          "the request stays; boot " + owner->name + ", or see `inquest explain " + owner->name +
              "` for what frees its VMs"},
         wire::Exit::failed};
+}
+
+std::optional<wire::ErrorReply> early_end_of_power_on(const api::Status& status,
+                                                      const std::string& node,
+                                                      const std::string& what, Duration patience) {
+    const api::Peer* peer = find_peer(status, node);
+    if (peer == nullptr) return std::nullopt;
+    const bool keeps_vms = !status.armed || (peer->maintenance && peer->verdict == Verdict::left);
+    if (peer->condemned ? !is_unfenced(*peer) : !keeps_vms) return std::nullopt;
+    if (!peer->self_fence_left)
+        return wire::ErrorReply{
+            {what, "it still owns VMs, and nothing has fenced it",
+             "power it on by hand, or see `inquest explain " + node + "` for what frees its VMs"},
+            wire::Exit::failed};
+    if (*peer->self_fence_left <= patience) return std::nullopt;
+    return wire::ErrorReply{
+        {what, "it still owns VMs, until the wait for its watchdog is over",
+         "that wait ends by itself " + health::countdown(*peer->self_fence_left) +
+             "; then run this command again"},
+        wire::Exit::failed};
+}
+
+bool stays_away(const api::Status& status, const std::string& node) {
+    const api::Peer* peer = find_peer(status, node);
+    if (peer == nullptr || is_up(*peer) || is_powered_on(*peer)) return false;
+    return peer->condemned || health::time_since(status, peer->since) > restart_within;
 }
 
 }  // namespace inquest::cli

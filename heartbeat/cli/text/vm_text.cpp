@@ -1,5 +1,6 @@
 #include "heartbeat/cli/text/vm_text.hpp"
 
+#include "heartbeat/base/shell_word.hpp"
 #include "heartbeat/cli/text/forecast_text.hpp"
 #include "heartbeat/cli/text/health_text.hpp"
 #include "heartbeat/cli/text/table.hpp"
@@ -263,12 +264,28 @@ std::optional<std::string> vm_blocker(const api::Vm& vm, const Awaited& awaited)
     if (state == api::VmState::vetoed && vm.reason == wire::VmReason::disk_locked)
         return name + " to start on " + owner + progress;
     if (state == api::VmState::vetoed)
-        return name + " to give no sign of life elsewhere: " + why +
-               " (`inquest vm start --override-veto`, if you have seen that it runs nowhere)";
+        return name + " to give no sign of life elsewhere: " + why + " (`inquest vm start " +
+               shell_name(vm.name, "", "--override-veto") +
+               "`, if you have seen that it runs nowhere)";
     if (state == api::VmState::failed) return "another attempt on " + owner + ": " + why;
     const std::string place = owner.empty() ? "" : " on " + owner;
     return state == api::VmState::paused ? name + " to resume" + place + progress
                                          : name + " to start" + place;
+}
+
+std::optional<wire::ErrorReply> override_refusal(const api::Vm& vm, const std::string& what) {
+    if (vm.state != api::VmState::vetoed)
+        return wire::ErrorReply{
+            {what, "no sign of life keeps it from being started: it is " + vm.state.text(),
+             "leave --override-veto out; `inquest explain " + shell_name(vm.name) + "` says more"},
+            wire::Exit::failed};
+    if (vm.reason != wire::VmReason::disk_locked) return std::nullopt;
+    return wire::ErrorReply{
+        {what, vm.why,
+         "--override-veto breaks no lock. If the VM's last node has failed, the file server may "
+         "still hold that node's lock; otherwise find the process that has the disk open. The VM "
+         "starts by itself once the lock is gone"},
+        wire::Exit::failed};
 }
 
 bool is_given_up_since(const api::Vm& vm, std::uint64_t epoch) {

@@ -36,6 +36,9 @@ struct Awaited {
 /// What is missing for it; nothing: it is so.
 std::optional<std::string> vm_blocker(const api::Vm& vm, const Awaited& awaited);
 
+/// Why `--override-veto` cannot start the VM; nothing: it can.
+std::optional<wire::ErrorReply> override_refusal(const api::Vm& vm, const std::string& what);
+
 /// True if the VM has had an owner after that epoch, and the cluster has then given it up.
 bool is_given_up_since(const api::Vm& vm, std::uint64_t epoch);
 /// A line for each of `--nodes` and `--group` that does not do what it seems to.

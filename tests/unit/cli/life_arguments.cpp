@@ -53,6 +53,8 @@ TEST_SUITE("cli life") {
         CHECK(parse_command({"remove", "n4"})->life.name == "n4");
         CHECK(parse_command({"reset-node", "--yes"})->life.yes);
         CHECK(parse_command({"rekey"})->verb == Verb::rekey);
+        CHECK_FALSE(parse_command({"rekey"})->life.has_timeout);
+        CHECK(parse_command({"rekey", "--timeout", "30s"})->life.has_timeout);
 
         const auto recover =
             parse_command(words_of("recover-quorum --for-real --confirm prod --timeout 9s"));

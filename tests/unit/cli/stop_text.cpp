@@ -1,8 +1,9 @@
-// When `cluster stop` ends although it cannot confirm everything.
+// When a command ends although it cannot confirm everything.
 #include "heartbeat/cli/text/stop_text.hpp"
 
 #include <doctest/doctest.h>
 
+#include <chrono>
 #include <optional>
 #include <string>
 
@@ -45,6 +46,46 @@ TEST_CASE("vm stop: it waits for the fencing of a lost owner, unless that needs 
           "n3 owns db and is lost, and nothing has fenced it");
     owner.self_fence_left = Duration::zero();
     CHECK_FALSE(end());
+}
+
+TEST_CASE("rekey and remove: they wait only for a node that can still come") {
+    api::Status status{.time = "2026-01-01T00:00:10.000Z"};
+    status.peers = {{.name = "n3", .verdict = Verdict::left, .since = "2026-01-01T00:00:05.000Z"}};
+    api::Peer& peer = status.peers.front();
+    CHECK_FALSE(stays_away(status, "n3"));
+    peer.since = "2026-01-01T00:00:04.000Z";
+    CHECK(stays_away(status, "n3"));
+    peer.power_on = api::PowerOnState{.entry = 7, .stage = PowerOn::Stage::done};
+    CHECK_FALSE(stays_away(status, "n3"));
+    peer.condemned = api::CondemnedState{.entry = 8};
+    CHECK(stays_away(status, "n3"));
+    peer.condemned->receipt = Receipt::power_off;
+    CHECK_FALSE(stays_away(status, "n3"));
+    peer.condemned->stays_off = "it has failed twice within a day";
+    CHECK(stays_away(status, "n3"));
+    peer.verdict = Verdict::alive;
+    CHECK_FALSE(stays_away(status, "n3"));
+}
+
+TEST_CASE("fence on: it waits only for a fencing that can end in time") {
+    constexpr std::chrono::seconds patience{30};
+    Stop stop;
+    api::Peer& peer = stop.status.peers.back();
+    const auto remedy = [&] {
+        const auto end = early_end_of_power_on(stop.status, "n3", "no", patience);
+        return end ? end->error.remedy : "";
+    };
+    CHECK(remedy().starts_with("power it on by hand"));
+    stop.status.armed = true;
+    CHECK(remedy().empty());
+    peer.condemned = api::CondemnedState{.is_fencing = true};
+    CHECK(remedy().empty());
+    peer.condemned->is_fencing = false;
+    CHECK(remedy().starts_with("power it on by hand"));
+    peer.self_fence_left = patience;
+    CHECK(remedy().empty());
+    peer.self_fence_left = 2 * patience;
+    CHECK(remedy().starts_with("that wait ends by itself in "));
 }
 
 TEST_CASE("cluster stop: it names the VMs of a silent host, and does not wait for them") {

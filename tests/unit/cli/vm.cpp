@@ -194,10 +194,20 @@ TEST_SUITE("cli vm") {
         const auto vetoed =
             vm_blocker(drawn::vm(vm("web", "vetoed", "n1", "192.0.2.80 answers")), {});
         REQUIRE(vetoed);
-        CHECK(vetoed->find("--override-veto") != std::string::npos);
+        CHECK(vetoed->find("`inquest vm start web --override-veto`") != std::string::npos);
         Json locked = vm("web", "vetoed", "n1", "its disk is locked");
         locked["reason"] = "disk-locked";
         CHECK(vm_blocker(drawn::vm(locked), {}) == "web to start on n1: its disk is locked");
+    }
+
+    TEST_CASE("--override-veto asks only where it can help") {
+        Json vetoed = vm("web", "vetoed", "n1", "its disk is locked");
+        CHECK_FALSE(override_refusal(drawn::vm(vetoed), "no"));
+        vetoed["reason"] = "disk-locked";
+        const auto refusal = override_refusal(drawn::vm(vetoed), "no").value_or(wire::ErrorReply{});
+        CHECK(refusal.error.why == "its disk is locked");
+        CHECK(refusal.error.remedy.find("that node's lock") != std::string::npos);
+        CHECK(override_refusal(drawn::vm(vm("web", "running", "n1", "")), "no"));
     }
 
     TEST_CASE("a start waits no longer once its own try is given up") {

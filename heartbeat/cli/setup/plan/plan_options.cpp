@@ -126,8 +126,12 @@ class OptionList {
             option.label = "use netconsole (it cannot work here)";
         else if (!unable.empty())
             option.label += " of " + listing(able) + " only";
-        // A node gets it before it joins, so a member without it has declined it.
-        const bool is_undecided = std::ranges::all_of(plan_.nodes, &PlannedNode::is_new);
+        // A member that setup has seen, and that lacks it, has declined it. `init` and `join` give
+        // a node neither a watchdog nor fencing levels.
+        const bool is_undecided = std::ranges::all_of(plan_.nodes, [&](const PlannedNode& node) {
+            return node.is_new() ||
+                   (node.facts.watchdog.name == "none" && plan_.member(node)->fence.levels.empty());
+        });
         add_feature(std::move(option),
                     is_undecided && !able.empty() && !any_node(&Facts::has_kdump));
     }

@@ -32,6 +32,7 @@ wire::Exit Session::run(const std::vector<std::string>& words) const {
     parsed->state = command.state;
     parsed->run = command.run;
     parsed->life.timeout = command.life.timeout;
+    parsed->life.has_timeout = true;
     parsed->life.guided = true;
     return run_(*parsed);
 }

@@ -386,6 +386,17 @@ TEST_CASE("plan: a no to panic messages holds before the cluster is armed") {
     CHECK(is_on(planned({bare(1), bare(2), bare(3)}), "announce_panics"));
 }
 
+TEST_CASE("plan: panic messages are proposed to a cluster that only `init` and `join` have made") {
+    ClusterState state = armed_three();
+    state.armed = Armed::no;
+    state.devices.clear();
+    for (AgreedMember& one : state.members) one.fence.levels.clear();
+    std::vector<Facts> nodes{member(1, state), member(2, state), member(3, state)};
+    CHECK_FALSE(is_on(planned(nodes), "announce_panics"));
+    for (Facts& node : nodes) node.watchdog = {};
+    CHECK(is_on(planned(nodes), "announce_panics"));
+}
+
 TEST_CASE("plan: a stored BMC that fails is named, and not counted on") {
     Plan plan = planned({member(1), member(2), member(3)});
     for (AgreedMember& one : plan.state.members) one.votes = Vote::yes;
