@@ -30,9 +30,11 @@ Guard::Guard(boost::asio::io_context& io, const Settings& settings, const Driver
       log_(std::move(log)),
       state_(settings.state),
       store_(settings.run),
+      saving_(settings.run, "could not save its state", GuestStep::tried_once),
+      screenshots_(settings.run, "could not take a screenshot", GuestStep::tried_once),
       lanes_(io),
       writes_(settings.run, lanes_, log_),
-      rbd_clients_(state_ / "rbd-clients", lanes_, log_),
+      rbd_clients_(state_ / "rbd-clients", lanes_, saving_, log_),
       reconciler_(format, store_.found(), std::chrono::seconds(settings.shutdown_seconds),
                   read_definitions(state_, log_), writes_.recorded_vms()),
       disk_reads_(io, lanes_, format, reconciler_),
@@ -183,6 +185,8 @@ void Guard::act() {
         looked_at_ = now;
         hypervisor_->look();
     }
+    saving_.expire(now);
+    screenshots_.expire(now);
     test_peers();
     carry_out(reconciler_.step(read_clocks()));
     mark_idle();

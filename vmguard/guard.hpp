@@ -10,6 +10,7 @@
 #include "vmguard/disk_reads.hpp"
 #include "vmguard/hook_socket.hpp"
 #include "vmguard/journal_name.hpp"
+#include "vmguard/lanes/guest_step.hpp"
 #include "vmguard/lanes/storage_lanes.hpp"
 #include "vmguard/peer_tests.hpp"
 #include "vmguard/rbd_clients.hpp"
@@ -90,6 +91,8 @@ class Guard {
     JournalNames names_;
     std::filesystem::path state_;
     RecordStore store_;
+    GuestStep saving_;
+    GuestStep screenshots_;
     StorageLanes lanes_;
     WriteWatch writes_;
     RbdClients rbd_clients_;

@@ -45,7 +45,8 @@ void Guard::check_health(const Tasks::HealthProbe& probe) {
 }
 
 void Guard::take_screenshot(const VmUuid& uuid, const std::string& name) {
-    const auto conclude = [this, uuid](const Screenshot& file) {
+    const auto conclude = [this, uuid, name](const Screenshot& file) {
+        screenshots_.record(name, file ? std::nullopt : std::optional(Error{file.error()}));
         if (!file)
             log_(fmt::format("vm={} screenshot=failed why=\"{}\"", names_.of(uuid), file.error()));
         reconciler_.took_screenshot(uuid, file.value_or(""), read_clocks());

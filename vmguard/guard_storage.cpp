@@ -81,7 +81,8 @@ void Guard::ask_storage(const Tasks& tasks) {
         lanes_.take("definitions", [this, record, state = state_] {
             const auto error = service::without_shortage(
                 [&] { return write_definition(state, record.first, record.second); });
-            return [this, error] {
+            return [this, error, uuid = record.first] {
+                saving_.record("the definition of " + names_.of(uuid), error);
                 if (error) log_(fmt::format("definition=unwritten why=\"{}\"", error->message));
             };
         });

@@ -94,9 +94,10 @@ Duration ClientBackoff::after_doubt() {
     return std::exchange(doubt_, std::min(2 * doubt_, learning_pause_max));
 }
 
-RbdClients::RbdClients(std::filesystem::path file, StorageLanes& lanes, Log log)
+RbdClients::RbdClients(std::filesystem::path file, StorageLanes& lanes, GuestStep& saving, Log log)
     : file_(std::move(file)),
       lanes_(lanes),
+      saving_(saving),
       log_(std::move(log)),
       recorded_(ceph::parse_client_records(files::read_private(file_).value_or(""))),
       inherited_(recorded_) {}
@@ -209,6 +210,7 @@ void RbdClients::record() {
     if (std::exchange(recorded_, records) == records) return;
     lanes_.take("client records", [this, file = file_, text = ceph::records_text(records)] {
         return [this, error = files::write_private(file, text)] {
+            saving_.record("the Ceph clients", error);
             if (error) log_(fmt::format("clients=unwritten why=\"{}\"", error->message));
         };
     });

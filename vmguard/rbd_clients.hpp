@@ -5,6 +5,7 @@
 
 #include "vmguard/ceph/asking.hpp"
 #include "vmguard/ceph/client_record.hpp"
+#include "vmguard/lanes/guest_step.hpp"
 #include "vmguard/lanes/storage_lanes.hpp"
 #include "vmguard/rules/hypervisor.hpp"
 
@@ -37,7 +38,7 @@ class RbdClients {
  public:
     using Log = std::function<void(const std::string&)>;
 
-    RbdClients(std::filesystem::path file, StorageLanes& lanes, Log log);
+    RbdClients(std::filesystem::path file, StorageLanes& lanes, GuestStep& saving, Log log);
 
     /// Call it for each listing, before learn().
     void evict_ended(const Listing& listing);
@@ -74,6 +75,7 @@ class RbdClients {
 
     std::filesystem::path file_;
     StorageLanes& lanes_;
+    GuestStep& saving_;
     Log log_;
     std::map<VmUuid, Process> processes_;
     std::vector<ceph::ClientRecord> recorded_;  ///< as in the file

@@ -31,20 +31,23 @@ std::shared_ptr<TlsContext> context_with(const std::string& pem) {
 TlsContext* NodeCertificate::context() {
     constexpr const char* program = "inquest-webd";
     const std::string pem =
-        files::read_whole(config::page_certificate_file, config::page_certificate_bytes_max)
-            .value_or("");
+        files::read_whole(file_, config::page_certificate_bytes_max).value_or("");
     if (std::exchange(last_pem_, pem) == pem) return context_.get();
     if (pem.empty()) {
+        loading_.succeed();  // inquest-guardd reports a copy that fails
         service::log_warning(program,
                              "waiting for the node's certificate: inquest-guardd and pve-cluster "
                              "must run");
     } else if (const auto fresh = context_with(pem)) {
         context_ = fresh;
+        loading_.succeed();
         service::log_line(program, "the node's certificate is in use");
     } else {
-        service::log_warning(program,
-                             "the certificate from /etc/pve/local is ignored: it is invalid, or "
-                             "does not match its key");
+        const std::string why =
+            "the certificate from /etc/pve/local is ignored: it is invalid, or "
+            "does not match its key";
+        loading_.fail(why);
+        service::log_warning(program, why);
     }
     return context_.get();
 }

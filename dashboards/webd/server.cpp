@@ -5,6 +5,7 @@
 #include "heartbeat/base/service/failure.hpp"
 #include "heartbeat/base/service/fair_share.hpp"
 #include "heartbeat/base/service/log_line.hpp"
+#include "heartbeat/config/proxmox_page.hpp"
 
 #include <boost/asio/ip/address.hpp>
 #include <boost/asio/steady_timer.hpp>
@@ -34,6 +35,7 @@ constexpr auto response_time_max = 30s;
 /// A live stream behind the log-in ends after this, so that the browser shows its ticket again.
 constexpr auto admitted_stream_time = 30s;
 constexpr auto listen_interval = 5s;
+constexpr auto certificate_interval = 10s;
 
 /// The page is its own files and nothing else; nobody frames it.
 constexpr std::string_view policy =
@@ -173,9 +175,24 @@ Server::Server(boost::asio::io_context& io, const config::HttpEndpoint& endpoint
 
 Server::Server(boost::asio::io_context& io, const config::HttpEndpoint& endpoint,
                ProxmoxLogin& login, Site& site, Live& live)
-    : listening_(io), certificate_(std::in_place), login_(&login), site_(site), live_(live) {
+    : listening_(io),
+      certificate_(config::page_certificate_file),
+      login_(&login),
+      site_(site),
+      live_(live) {
     opening_.emplace("/run/inquest-webd", "inquest-webd", "cannot serve the page for Proxmox VE");
     listen_or_retry(endpoint);
+    watch_certificate();
+}
+
+/// A bad certificate, and its repair, must show without a visitor.
+void Server::watch_certificate() {
+    next_look_.expires_after(certificate_interval);
+    next_look_.async_wait([this](boost::system::error_code error) {
+        if (error) return;
+        certificate_->context();
+        watch_certificate();
+    });
 }
 
 void Server::listen_or_retry(const config::HttpEndpoint& endpoint) {

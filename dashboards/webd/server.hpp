@@ -38,6 +38,7 @@ class Server {
 
     boost::system::error_code listen(const config::HttpEndpoint& endpoint);
     void listen_or_retry(const config::HttpEndpoint& endpoint);
+    void watch_certificate();
     void accept();
     void admit(boost::asio::ip::tcp::socket socket);
     bool make_room(const std::string& visitor);
@@ -45,6 +46,7 @@ class Server {
     boost::asio::ip::tcp::acceptor listening_;
     service::AcceptBackoff backoff_{listening_.get_executor()};
     boost::asio::steady_timer next_try_{listening_.get_executor()};
+    boost::asio::steady_timer next_look_{listening_.get_executor()};
     std::optional<HostCheck> hosts_;  ///< a log-in needs none: a foreign name gets no cookie
     std::optional<NodeCertificate> certificate_;
     std::optional<files::FailedStep> opening_;  ///< only of the server that waits for its address

@@ -75,7 +75,7 @@ void Daemon::open_network(const std::filesystem::path& run) {
         std::make_unique<Links>(io_, journal_, run, interest_of(config_, traffic_.wanted()),
                                 Links::Callbacks{.ready = on_ready, .leg_changed = on_leg_change});
     bonds_ = std::make_unique<BondMender>(
-        BondMender::Parts{config_.cluster, core_.node(), *links_, traffic_, journal_});
+        BondMender::Parts{config_.cluster, core_.node(), *links_, traffic_, journal_}, run);
     detours_ = std::make_unique<Detours>(
         Detours::Parts{config_, core_.node(), *links_, *bonds_, traffic_.full_size(), journal_},
         run);

@@ -128,7 +128,7 @@ inline constexpr Row catalogue[] = {
      .meaning = "One of Inquest's daemons has no file descriptors or memory left.",
      .source = Source::machine, .status = StatusExit::degraded, .is = part},
     {.code = "step-failed",
-     .meaning = "A step that one of Inquest's daemons repeats in the background keeps failing.",
+     .meaning = "A step that one of Inquest's daemons takes in the background has failed.",
      .source = Source::machine, .on_node = away | part, .settles = 5s},
     {.code = "run-full",
      .meaning = "A node's /run is full.",

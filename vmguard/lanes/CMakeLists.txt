@@ -1,1 +1,1 @@
-inquest_module(inquest_vmguard_lanes LIBS asio Threads::Threads)
+inquest_module(inquest_vmguard_lanes USES inquest_files inquest_service LIBS asio Threads::Threads)

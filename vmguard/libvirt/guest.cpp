@@ -154,6 +154,7 @@ Screenshot libvirt_screenshot(const Connection& connection, const VmUuid& uuid,
         virStreamNew(connection.get(), 0), virStreamFree);
     const OwnedText type(stream ? virDomainScreenshot(domain.get(), stream.get(), 0, 0) : nullptr,
                          std::free);
+    if (!type && virGetLastErrorCode() == VIR_ERR_OPERATION_INVALID) return "";
     if (!type) return tl::unexpected(libvirt_error());
     const std::string path = stem + (std::string_view(type.get()) == "image/png" ? ".png" : ".ppm");
     std::ofstream file(path, std::ios::binary);

@@ -13,6 +13,7 @@ GuestState libvirt_guest_state(const Connection& connection, const VmUuid& uuid)
 domain::WriteCounts libvirt_write_counts(const Connection& connection, const VmUuid& uuid);
 domain::BusyQueues libvirt_busy_queues(const Connection& connection, const VmUuid& uuid);
 bool libvirt_drain_disks(const Connection& connection, const VmUuid& uuid);
+/// An empty path: the guest has no screen, or has ended.
 Screenshot libvirt_screenshot(const Connection& connection, const VmUuid& uuid,
                               const std::string& stem);
 

@@ -28,6 +28,7 @@ void unmap_images(const Context& context, const Survey& cluster, const std::stri
     for (const domain::Source& volume : assess(cluster, id).mounts) {
         for (const std::string& device : mapped_devices(volume)) {
             const auto error = unmap_device(device);
+            context.unmappings.record(device, error);
             context.log(fmt::format("vm={} device={} unmap={}", id, device,
                                     error ? "failed why=\"" + error->message + "\"" : "done"));
         }

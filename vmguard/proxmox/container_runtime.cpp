@@ -116,9 +116,7 @@ class ContainerRuntime final : public Runtime {
                 .awaits_disk = Container(id).awaits_disk(vmguard::disk_wait_min)};
     }
 
-    vmguard::Screenshot screenshot(Id, const std::string&) const override {
-        return tl::unexpected<std::string>("a container has no screen");
-    }
+    vmguard::Screenshot screenshot(Id, const std::string&) const override { return ""; }
 };
 
 }  // namespace

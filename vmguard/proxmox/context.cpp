@@ -70,6 +70,11 @@ std::set<std::string> Context::stranded() const {
     return desired_ ? stranded_vms(view_.cluster, *desired_) : std::set<std::string>();
 }
 
+void Context::expire_failures(Instant now) const {
+    for (Step* step : {&boot_starts, &unguardings, &unmappings, &task_entries, &bulk_stops})
+        step->expire(now);
+}
+
 Surveyed Context::read() {
     const Instant began = boot_now();
     Surveyed cluster = survey([&](const std::string& id) { return desired_of(id).has_value(); });

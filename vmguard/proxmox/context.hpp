@@ -2,6 +2,7 @@
 #pragma once
 
 #include "heartbeat/base/error.hpp"
+#include "vmguard/lanes/guest_step.hpp"
 #include "vmguard/proxmox/config/survey.hpp"
 #include "vmguard/proxmox/preloaded_qm.hpp"
 #include "vmguard/proxmox/refusals.hpp"
@@ -66,6 +67,8 @@ class Context {
     /// stranded_vms(), by the last reading.
     std::set<std::string> stranded() const;
 
+    void expire_failures(Instant now) const;
+
     /// Reads /etc/pve, and may wait for ever.
     Surveyed read();
     /// The next reading of another thread; an error where /etc/pve hangs.
@@ -83,6 +86,12 @@ class Context {
 
     const Log log;
     const std::filesystem::path run_folder;  ///< it has the socket of inquestd
+    using Step = vmguard::GuestStep;
+    mutable Step boot_starts{run_folder, "cannot request a guest's start at boot", Step::retried};
+    mutable Step unguardings{run_folder, "cannot unguard a destroyed guest", Step::retried};
+    mutable Step unmappings{run_folder, "cannot unmap a container's RBD image", Step::retried};
+    mutable Step task_entries{run_folder, "could not write to the task list", Step::tried_once};
+    mutable Step bulk_stops{run_folder, "could not stop unguarded guests", Step::tried_once};
     QmPool qm_pool;
     std::atomic<bool> is_shutting_down = false;  ///< the machine
 

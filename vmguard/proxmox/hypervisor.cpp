@@ -133,8 +133,9 @@ class ProxmoxHypervisor final : public vmguard::Hypervisor {
             "stopall " + ids,
             [ids](Context& context) {
                 context.log("unguarded=" + ids + " action=stopall");
-                if (const auto error = Task({"pvenode", "stopall", "--vms", ids}).finish())
-                    context.log("unguarded=" + ids + " failed=\"" + error->message + "\"");
+                const auto error = Task({"pvenode", "stopall", "--vms", ids}).finish();
+                context.bulk_stops.record(ids, error);
+                if (error) context.log("unguarded=" + ids + " failed=\"" + error->message + "\"");
                 return true;
             },
             [done](bool) { done(); });
@@ -169,6 +170,7 @@ class ProxmoxHypervisor final : public vmguard::Hypervisor {
 
     void look() override {
         const Instant asked = boot_now();
+        context_->expire_failures(asked);
         // Another node may wait for the note about a lock, so no listing or qm may hold it up.
         once("survey", [](Context& context) { context.read(); });
         once("locks", note_dead_locks);

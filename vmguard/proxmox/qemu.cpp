@@ -221,8 +221,9 @@ bool drain_qemu(const std::string& id) { return qemu::drain_disks(monitor_of(id)
 vmguard::Screenshot screendump(const std::string& id, const std::string& stem) {
     const std::string path = stem + ".ppm";
     const auto done = execute(id, "screendump", std::chrono::seconds(3), {{"filename", path}});
-    if (!done) return tl::unexpected(done.error());
-    return path;
+    if (done) return path;
+    if (done.error().find("no console") != std::string::npos) return "";
+    return tl::unexpected(done.error());
 }
 
 std::vector<std::string> qm_arguments(const std::vector<std::string>& words) {

@@ -74,6 +74,8 @@ void unguard_under(NewGuestHold hold, const Context& context, const std::string&
     Task task({"inquest", "vm", "unguard", id, "--timeout", "10s"});
     hold.end_with_assertion(id);
     const auto error = task.finish();
+    // Another node may have been faster.
+    context.unguardings.record(id, context.desired_of(id) ? error : std::nullopt);
     context.log("vm=" + id + " destroyed=yes unguard=" +
                 (error ? "failed why=\"" + error->message + "\"" : "done"));
 }

@@ -38,6 +38,7 @@ class Runtime {
     virtual std::optional<Error> check_mounts(const Context& context, Id id) const = 0;
 
     virtual vmguard::GuestState inspect(Id id) const = 0;
+    /// An empty path: the guest has no screen.
     virtual vmguard::Screenshot screenshot(Id id, const std::string& stem) const = 0;
 };
 

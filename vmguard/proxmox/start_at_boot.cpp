@@ -67,10 +67,11 @@ bool awaits_pve_guests(const Guest& guest, const std::string& id) {
 
 /// The cluster goes on with the start after the command's timeout.
 void request_boot_start(const Context& context, const std::string& id) {
-    const auto error = Task({"inquest", "vm", "start", id, "--timeout", "2s"}).finish();
+    auto error = Task({"inquest", "vm", "start", id, "--timeout", "2s"}).finish();
     const auto desired = context.desired_of(id);
-    if (!error || (desired && !desired->is_stopped))
-        return context.log("vm=" + id + " onboot=requested");
+    if (desired && !desired->is_stopped) error.reset();
+    context.boot_starts.record(id, error);
+    if (!error) return context.log("vm=" + id + " onboot=requested");
     context.log("vm=" + id + " onboot=failed why=\"" + error->message + "\"");
     std::this_thread::sleep_for(5s);
 }

@@ -29,6 +29,7 @@ bool log_task(const Context& context, const std::string& type, const std::string
     // systemd-run would expand a dollar sign.
     for (std::string& word : words) std::ranges::replace(word, '$', '?');
     const auto error = Task(words).finish();
+    context.task_entries.record("Proxmox VE", error);
     if (error) context.log(subject + " listed=no why=\"" + error->message + "\"");
     return !error;
 }

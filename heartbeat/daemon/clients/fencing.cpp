@@ -35,6 +35,8 @@ constexpr Duration ceph_action_timeout = std::chrono::seconds(15);
 /// The time limit of the alert program.
 constexpr Duration alert_timeout = std::chrono::seconds(10);
 constexpr std::ptrdiff_t alerts_max = 16;
+/// An alert is not repeated, and no other may follow.
+constexpr Duration alert_failure_lasts = std::chrono::minutes(15);
 
 bool send_all(int fd, const std::string& text) {
     return service::send(fd, text) == service::Sent::all;
@@ -215,13 +217,12 @@ void Fencing::notify(const std::string& program, std::vector<FenceOption> enviro
                             .timeout = alert_timeout};
     const Descriptor notifier = service::connected_socket(socket_.parent_path() / "notify.sock");
     if (notifier.is_open() && send_all(notifier.get(), wire::to_text(wire::AgentJob(alert))))
-        return;
+        return alerting_.succeed();
     const auto under_way = std::count_if(
         jobs_.begin(), jobs_.end(), [](const auto& entry) { return entry.second.node.empty(); });
     if (under_way >= alerts_max)
-        return journal_.log(
-            Level::warning,
-            fmt::format("alerts: dropped an alert: {} is busy with {} others", program, under_way));
+        return fail_alert(
+            fmt::format("dropped an alert: {} is busy with {} others", program, under_way));
     submit({.id = {},
             .expected = wire::AgentOutcome::done,
             .deadline = read_clocks().now + alert_timeout + fence_answer_time / 2,
@@ -229,15 +230,22 @@ void Fencing::notify(const std::string& program, std::vector<FenceOption> enviro
             .node = "",
             .on_done =
                 [this, program](bool succeeded, const wire::DeviceReply& reply, Duration) {
-                    if (!succeeded)
-                        journal_.log(
-                            Level::warning,
-                            fmt::format("alerts: delivery to {} failed: {}", program, reply.text));
+                    if (succeeded) return alerting_.succeed();
+                    fail_alert(fmt::format("delivery to {} failed: {}", program, reply.text));
                 }},
            [&](wire::AgentJobId number) -> wire::AgentJob {
                alert.id = number;
                return alert;
            });
+}
+
+void Fencing::fail_alert(const std::string& why) {
+    journal_.log(Level::warning, "alerts: " + why);
+    alerting_.fail(why);
+    alert_failure_ends_.expires_after(alert_failure_lasts);
+    alert_failure_ends_.async_wait([this](boost::system::error_code error) {
+        if (!error) alerting_.succeed();
+    });
 }
 
 void Fencing::submit(Job job, const std::function<wire::AgentJob(wire::AgentJobId)>& made) {

@@ -5,6 +5,7 @@
 #pragma once
 
 #include "heartbeat/agreement/fencing.hpp"
+#include "heartbeat/base/files/failed_step.hpp"
 #include "heartbeat/core/cluster/cluster_state.hpp"
 #include "heartbeat/core/cluster/fence_planning.hpp"
 #include "heartbeat/daemon/host/boot_timer.hpp"
@@ -13,6 +14,7 @@
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/posix/stream_descriptor.hpp>
+#include <boost/asio/steady_timer.hpp>
 
 #include <algorithm>
 #include <filesystem>
@@ -57,7 +59,7 @@ class Fencing {
     void identify_host(const std::string& node, JobDone answered);
     void give_up(std::uint64_t number);
     /// Runs the alert program, for at most ten seconds and only a few at a time. Alerts beyond that
-    /// limit are only logged.
+    /// limit are dropped.
     void notify(const std::string& program, std::vector<FenceOption> environment);
 
  private:
@@ -75,6 +77,7 @@ class Fencing {
 
     void submit(Job job, const std::function<wire::AgentJob(wire::AgentJobId)>& made);
     std::optional<std::string> config_error_of(const FenceDevice& device, MemberId target) const;
+    void fail_alert(const std::string& why);
     bool connect();
     void wait_for_answer();
     void read_replies();
@@ -91,6 +94,8 @@ class Fencing {
     const ClusterState& state_;
     Answered answered_;
     BootTimer timer_;
+    files::FailedStep alerting_{socket_.parent_path(), "inquestd", "could not deliver an alert"};
+    boost::asio::steady_timer alert_failure_ends_{io_};
     Connection connection_;
     std::map<std::uint64_t, Job> jobs_;  ///< by job number
     std::uint64_t last_number_ = 0;

@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <chrono>
 #include <set>
 #include <utility>
@@ -40,10 +41,13 @@ std::vector<netmon::LegChange> BondMender::tick(Mode mode, Instant now) {
             bond->is_ipoib() || !present.insert(leg.bond).second)
             continue;
         Watched& watched = bonds_[leg.bond];
+        take_results(*bond, watched);
         if (auto change = mend(*bond, watched, now)) ordered.push_back(std::move(*change));
         announce(*bond, watched, now);
     }
     std::erase_if(bonds_, [&](const auto& entry) { return !present.contains(entry.first); });
+    if (std::ranges::none_of(bonds_, [](const auto& entry) { return entry.second.has_failed; }))
+        announcing_.succeed();
     return ordered;
 }
 
@@ -75,7 +79,7 @@ std::optional<netmon::LegChange> BondMender::mend(const netmon::Link& bond, Watc
     const netmon::Table& table = parts_.links.table();
     BondReading reading = read(bond, now);
     reading.may_change = mode_ == Mode::mend && !has_arp_monitor(bond);
-    reading.is_changing = is_pending(watched.changing, bond, "its leg was not changed");
+    reading.is_changing = watched.changing.valid();
     const std::optional<LegOrder> order = watched.rule.step(reading, parts_.cluster.timing, now);
     if (!order) return std::nullopt;
     watched.changing =
@@ -95,10 +99,12 @@ void BondMender::announce(const netmon::Link& bond, Watched& watched, Instant no
         watched.announcements_left = is_wanted ? announcement_rounds : 0;
         watched.announce_at = now;
     }
-    if (is_pending(watched.announcing, bond, "not all guests were announced") ||
-        now < watched.announce_at || (watched.announcements_left == 0 && mode_ != Mode::mend))
+    if (mode_ != Mode::mend || active == netmon::no_link) watched.has_failed = false;
+    if (watched.announcing.valid() || now < watched.announce_at ||
+        (watched.announcements_left == 0 && mode_ != Mode::mend))
         return;
-    const netmon::LinkIndex of = watched.announcements_left > 0 ? bond.index : netmon::no_link;
+    const netmon::LinkIndex of =
+        watched.announcements_left > 0 || watched.has_failed ? bond.index : netmon::no_link;
     if (watched.announcements_left > 0) --watched.announcements_left;
     watched.announce_at =
         now + (watched.announcements_left > 0 ? announcement_interval : bridge_look_interval);
@@ -107,14 +113,20 @@ void BondMender::announce(const netmon::Link& bond, Watched& watched, Instant no
     });
 }
 
-/// Logs the failure of a call that has ended.
-bool BondMender::is_pending(Call& call, const netmon::Link& bond, std::string_view failure) {
-    if (!call.valid()) return false;
-    if (!has_ended(call)) return true;
-    if (const Result<void> done = call.get(); !done)
-        parts_.journal.log(Level::warning,
-                           fmt::format("{}: {}: {}", bond.name, failure, done.error().message()));
-    return false;
+/// A leg that was not changed shows as the fault of its bond.
+void BondMender::take_results(const netmon::Link& bond, Watched& watched) {
+    if (has_ended(watched.changing)) {
+        if (const Result<void> done = watched.changing.get(); !done)
+            parts_.journal.log(Level::warning, fmt::format("{}: its leg was not changed: {}",
+                                                           bond.name, done.error().message()));
+    }
+    if (!has_ended(watched.announcing)) return;
+    const Result<void> done = watched.announcing.get();
+    watched.has_failed = !done;
+    if (done) return;
+    const std::string why =
+        fmt::format("{}: not all guests were announced: {}", bond.name, done.error().message());
+    if (announcing_.fail(why)) parts_.journal.log(Level::warning, why);
 }
 
 std::vector<PathId> BondMender::mended_legs(const netmon::Link& link) const {

@@ -2,6 +2,7 @@
 // announces the guests after every change of legs, whoever made it.
 #pragma once
 
+#include "heartbeat/base/files/failed_step.hpp"
 #include "heartbeat/base/result.hpp"
 #include "heartbeat/core/detector/bond_rule.hpp"
 #include "heartbeat/core/node/node.hpp"
@@ -12,11 +13,11 @@
 #include "netmon/announcements.hpp"
 
 #include <cstdint>
+#include <filesystem>
 #include <map>
 #include <memory>
 #include <optional>
 #include <string>
-#include <string_view>
 #include <vector>
 
 namespace inquest::daemon {
@@ -39,7 +40,8 @@ class BondMender {
         std::string remedy;
     };
 
-    explicit BondMender(const Parts& parts) : parts_(parts) {}
+    BondMender(const Parts& parts, const std::filesystem::path& run)
+        : parts_(parts), announcing_(run, "inquestd", "cannot announce the guests on a bond") {}
 
     /// Call it after each wake of the core. Returns the changes that it has ordered.
     std::vector<netmon::LegChange> tick(Mode mode, Instant now);
@@ -55,7 +57,8 @@ class BondMender {
         Call changing;
         Call announcing;
         int announcements_left = 0;
-        Instant announce_at{};  ///< or read the bridges, if no announcement is left
+        bool has_failed = false;  ///< the last call `announcing`; the next one makes up for it
+        Instant announce_at{};    ///< or read the bridges, if no announcement is left
         /// Only the call `announcing` uses it, which may outlive the bond.
         std::shared_ptr<netmon::SeenAddresses> guests = std::make_shared<netmon::SeenAddresses>();
     };
@@ -63,9 +66,10 @@ class BondMender {
     BondReading read(const netmon::Link& bond, Instant now) const;
     std::optional<netmon::LegChange> mend(const netmon::Link& bond, Watched& watched, Instant now);
     void announce(const netmon::Link& bond, Watched& watched, Instant now);
-    bool is_pending(Call& call, const netmon::Link& bond, std::string_view failure);
+    void take_results(const netmon::Link& bond, Watched& watched);
 
     Parts parts_;
+    files::FailedStep announcing_;
     std::map<netmon::LinkIndex, Watched> bonds_;
     Mode mode_ = Mode::report;
     Instant due_{};

@@ -138,7 +138,7 @@ void add_failed_steps(const Program& program, const fs::path& run, Faults& fault
     }
     if (steps.empty()) return;
     faults.add("step-failed", program.name, fmt::format("{} {}", program.name, listing(steps)),
-               fmt::format("correct the cause; {} tries again by itself", program.name));
+               fmt::format("correct the cause; `journalctl -u {}` has more", program.name));
     faults.all.back().cause = join(causes, "; ");
 }
 
