@@ -80,6 +80,8 @@ class Start {
         if (!cluster) return later(cluster.error());
         if (const auto why = obstacle(*cluster, request_, id_)) return finished(why);
         if (auto checked = check_evidence(*cluster); checked.error) return checked;
+        if (const auto why = may_have_lowered_votes(*cluster) ? check_copy(*cluster) : std::nullopt)
+            return finished(why);
         const Guest& guest = cluster->guest(id_);
         const auto task = guest.node == cluster->self ? waiting_start(id_) : std::nullopt;
         if (const auto why = prepare_start(here_, id_, here_.file_in(*cluster), task))
@@ -169,7 +171,13 @@ class Start {
                    : finished(Error{"pvecm expected: " + why->message});
     }
 
-    /// Without a quorum this node's copy of /etc/pve may be outdated. The ledger is not.
+    /// Without a majority this node's copy of /etc/pve may be outdated.
+    std::optional<Error> check_copy(const Survey& cluster) const {
+        const std::string own = to_text(assess(cluster, id_).summary);
+        if (summary_format().differing_disks(own, request_.definition).empty()) return std::nullopt;
+        return Error{"this node's copy of its file names other disks than the ledger"};
+    }
+
     vmguard::ActionResult start_unfiled(Survey cluster) {
         // This start uses the current settings, which may have a local disk that the next lack.
         cluster.guests.at(id_).pending.clear();
@@ -177,11 +185,7 @@ class Start {
         if (auto checked = check_evidence(cluster); checked.error) return checked;
         if (cluster.guest(id_).kind().needs_quorum)
             return finished(Error{container_needs_quorum().line()});
-        if (!summary_format()
-                 .differing_disks(to_text(assess(cluster, id_).summary), request_.definition)
-                 .empty())
-            return finished(
-                Error{"this node's copy of its file names other disks than the ledger"});
+        if (const auto why = check_copy(cluster)) return finished(why);
         context_.log("vm=" + id_ + " start=without-quorum");
         const std::vector<Medium> missing = missing_media(cluster, id_);
         std::vector<std::string> words{"perl", "-e", start_in_perl, id_, cluster.guest(id_).node};

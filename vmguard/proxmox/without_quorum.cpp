@@ -5,6 +5,14 @@
 #include <set>
 
 namespace inquest::proxmox {
+namespace {
+
+config::ProxmoxConfig settings_here() {
+    const auto host = config::read_folder(config::folder_default);
+    return host ? host->proxmox : config::ProxmoxConfig{};
+}
+
+}  // namespace
 
 StartWay way_to_start(const Survey& cluster, const std::vector<std::string>& off,
                       const config::ProxmoxConfig& allowed) {
@@ -28,9 +36,13 @@ unsigned votes_present(const Survey& cluster) {
 }
 
 config::ProxmoxConfig allowed_here(const Survey& cluster) {
-    if (cluster.is_quorate) return {};
-    const auto host = config::read_folder(config::folder_default);
-    return host ? host->proxmox : config::ProxmoxConfig{};
+    return cluster.is_quorate ? config::ProxmoxConfig{} : settings_here();
+}
+
+bool may_have_lowered_votes(const Survey& cluster) {
+    unsigned all = 0;
+    for (const auto& [name, keys] : cluster.nodes) all += count_of(keys, "quorum_votes", 1);
+    return all > 0 && 2 * votes_present(cluster) <= all && settings_here().lower_expected_votes;
 }
 
 }  // namespace inquest::proxmox

@@ -24,4 +24,7 @@ unsigned votes_present(const Survey& cluster);
 /// Reads node.toml, so that an administrator can allow a way during the outage.
 config::ProxmoxConfig allowed_here(const Survey& cluster);
 
+/// True if a quorum may rest on `lower_expected_votes`, and so on an outdated copy of /etc/pve.
+bool may_have_lowered_votes(const Survey& cluster);
+
 }  // namespace inquest::proxmox

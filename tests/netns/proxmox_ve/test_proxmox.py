@@ -147,8 +147,7 @@ def test_a_node_is_lost_while_corosync_has_no_quorum(lab):
     expect(settled(lab, 2) == "n2", "its file has followed")
 
 
-@needs(nodes=3, vms=1, proxmox=True, members="ledger")
-def test_two_nodes_lower_their_votes(lab):
+def lose_one_of_two_nodes(lab: Lab) -> None:
     conf = proxmox.store(lab.name) / "corosync.conf"
     conf.write_text(conf.read_text().rpartition("  node {")[0] + "}\n")
     for node in ("n1", "n2", "n3"):
@@ -159,7 +158,20 @@ def test_two_nodes_lower_their_votes(lab):
     allow(lab, "n2", "lower_expected_votes")
     guard(lab, "n1")
     lab.kill("n1")
+
+
+@needs(nodes=3, vms=1, proxmox=True, members="ledger")
+def test_two_nodes_lower_their_votes(lab):
+    lose_one_of_two_nodes(lab)
     expect(settled(lab, 2) == "n2", "n3 is only Inquest's third vote")
+
+
+@needs(nodes=3, vms=1, proxmox=True, members="ledger")
+def test_lowered_votes_start_nothing_from_an_outdated_file(lab):
+    lose_one_of_two_nodes(lab)
+    file = proxmox.file_of(lab.name, "vm1")
+    file.write_text(file.read_text() + "scsi5: san:101/vm-101-disk-5.raw,cache=none\n")
+    await_words(lab, "n2", "inquest vm show 101", "names other disks than the ledger")
 
 
 def half_way(lab: Lab, source: str, target: str) -> None:
