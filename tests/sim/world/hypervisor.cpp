@@ -41,9 +41,10 @@ void reset_guest(Hypervisor::Domain& domain, Moment now) {
 }
 
 /// libvirt changes the running domain and its definition together.
-void switch_image(Hypervisor::Domain& domain, const std::string& path) {
+void switch_image(Hypervisor::Domain& domain, const std::string& path, const PveNode* pve) {
     domain.images.front() = path;
     domain.seen.defined = domain_text(domain.seen.uuid, domain.seen.name, domain.images);
+    if (pve != nullptr) pve->write_file(domain.seen.uuid, domain.seen.defined);
     end_block_job(domain);
 }
 
@@ -129,7 +130,7 @@ std::vector<vmguard::ActionResult> Hypervisor::work(Moment now, const Peers& pee
         halt_if_done(domain, now);
         if (now < domain.pivots_at) continue;
         if (domain.seen.run_state == RunState::running && reaches(domain.mirror))
-            switch_image(domain, domain.mirror);
+            switch_image(domain, domain.mirror, pve());
         end_block_job(domain);
     }
     std::erase_if(examinations_, [&](const auto& one) {
@@ -355,7 +356,7 @@ std::string Hypervisor::snapshot(const VmUuid& uuid, const std::string& name) {
     const std::string path = image_path(storage_of(domain.images.front()), name);
     if (storage_of(path) == local_storage) local_images_.push_back(path);
     if (!reaches(path)) return "cannot access " + path;
-    switch_image(domain, path);
+    switch_image(domain, path, pve());
     return "";
 }
 

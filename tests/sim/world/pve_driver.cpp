@@ -72,7 +72,11 @@ std::optional<vmguard::ActionResult> PveDriver::step_start(Start& start) {
 std::optional<vmguard::ActionError> PveDriver::begin_start(Start& start) {
     using vmguard::ActionError;
     const proxmox::GuestFile file = guest_.last_file();
-    if (auto error = host_.hypervisor.check_disks(start.order)) return error;
+    // `qm start` reads the guest's file, whatever the ledger has.
+    vmguard::ActionRequest filed = start.order;
+    if (const std::string& own = host_.files->at(guest_.uuid()).definition; !own.empty())
+        filed.definition = own;
+    if (auto error = host_.hypervisor.check_disks(filed)) return error;
     const auto task = file.is_here ? guest_.waiting_task() : std::nullopt;
     if (auto error = proxmox::prepare_start(guest_, vm_name(guest_.uuid()), file, task))
         return error;
@@ -84,12 +88,12 @@ std::optional<vmguard::ActionError> PveDriver::begin_start(Start& start) {
             return ActionError{ActionError::Kind::unanswered, "corosync has no quorum"};
         if ((!file.is_here || is_locked(file)) && host_.writing() == PveWrite::waits)
             return std::nullopt;
-        if (!file.is_here) guest_.fetch_file(start.order.definition);
+        if (!file.is_here) guest_.fetch_file(filed.definition);
         if (is_locked(file)) guest_.unlock();
         if (const std::string output = guest_.begin_start({}); !output.empty())
             return ActionError{proxmox::start_error_kind(output), output};
     }
-    guest_.start().definition = start.order.definition;
+    guest_.start().definition = filed.definition;
     start.started_by = task ? task->text : "";
     start.has_permit = true;
     return proxmox::give_permit(guest_);

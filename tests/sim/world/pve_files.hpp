@@ -22,6 +22,7 @@ struct PveFile {
     bool is_container = false;
     PveLock lock{};
     Moment changed{};
+    std::string definition{};  ///< after a snapshot or a move of a disk; empty before
     // The guards' files about it.
     std::string mark{};
     std::string dead_lock{};

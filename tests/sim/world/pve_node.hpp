@@ -22,6 +22,9 @@ class PveNode {
     PveGuest& guest(const VmUuid& uuid, Moment now);
     const PveGuest& guest(const VmUuid& uuid) const { return guests_.at(uuid); }
     const PveFiles& files() const { return *host_.files; }
+    void write_file(const VmUuid& uuid, const std::string& definition) const {
+        host_.files->at(uuid).definition = definition;
+    }
     std::vector<std::pair<Verb, VmUuid>> take_requests() {
         return std::exchange(host_.requests, {});
     }
