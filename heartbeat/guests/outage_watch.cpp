@@ -52,7 +52,8 @@ Duration order_wait_max(const ClusterState& state, const GuardedVm& vm) {
     if (!options.after.empty()) return options.after_timeout;
     Duration all{};
     for (const GuardedVm& other : state.vms.list) {
-        if (&other != &vm) all += std::chrono::seconds(other.startup.up_seconds);
+        if (&other != &vm && other.startup.order <= vm.startup.order)
+            all += std::chrono::seconds(other.startup.up_seconds);
     }
     return all;
 }

@@ -63,7 +63,8 @@ class VmHistory {
     using Records = std::map<std::uint64_t, Record>;
 
     /// It keeps so many marks, and of the older ones the last of each guarded VM. The notes on
-    /// faults count apart, up to the same number, so that a node that flaps displaces only those.
+    /// faults count apart, up to the same number, so that a verdict that flaps displaces only
+    /// those.
     explicit VmHistory(std::size_t marks_max = history_marks_max) : marks_max_(marks_max) {}
 
     /// Adds a mark for all that differs from the history.

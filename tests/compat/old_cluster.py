@@ -37,7 +37,7 @@ COMMANDS = {
 }
 # These exist only after a heartbeat was refused for a reason that this cluster does not cause.
 AFTER_A_REFUSAL = (".refused.replayed", ".refused.unknown-member", ".beat.refused")
-# This cluster gets no advice. tests/unit/cli/forecast_text.cpp has the fields of one.
+# This cluster gets no advice. tests/unit/api/replies.cpp has the fields of one.
 EMPTY_TODAY = "[].advice"
 VM_SETTINGS = (
     "name uuid wanted priority group nodes on_isolation restarts window_ms probes memory_mib vcpus "

@@ -98,17 +98,20 @@ bool Departures::follows_reboot(const World& world, std::size_t host) const {
     };
     if (!rebooting_.contains(host)) return false;
     std::size_t votes = 0;
+    std::size_t waiting = 0;
     bool is_one_lost = false;
     bool has_refuge = false;
     for (std::size_t other = 0; other < world.size(); ++other) {
         const AgreedMember* member = truth_.state().member(world.host(other).self());
-        is_one_lost = is_one_lost || may_boot(world, other, host, reboot_awaited_for);
+        const bool is_voter = member != nullptr && member->votes == Vote::yes;
+        is_one_lost = is_one_lost || (is_voter && may_boot(world, other, host, reboot_awaited_for));
+        if (is_voter && other != host && rebooting_.contains(other) && !is_away(other)) ++waiting;
         if (member == nullptr || !stays(world, other)) continue;
-        votes += member->votes == Vote::yes ? 1 : 0;
+        votes += is_voter ? 1 : 0;
         has_refuge = has_refuge ||
                      (world.host(other).guard() != nullptr && !truth_.is_in_maintenance(*member));
     }
-    if (is_one_lost && 2 * votes < truth_.state().votes()) return true;
+    if (is_one_lost && 2 * (votes + waiting) < truth_.state().votes()) return true;
     return std::ranges::any_of(rebooting_, is_away) &&
            (2 * votes <= truth_.state().votes() || !has_refuge);
 }

@@ -40,8 +40,10 @@ std::optional<std::size_t> shown_owner(const World& world, const ClusterState& s
 Duration asked_wait(const ClusterState& state, const GuardedVm& vm) {
     const ServiceOptions options = service_options(vm.settings);
     Duration delays{};
-    for (const GuardedVm& other : state.vms.list)
-        delays += (&other == &vm ? 0 : other.startup.up_seconds) * 1s;
+    for (const GuardedVm& other : state.vms.list) {
+        if (&other != &vm && other.startup.order <= vm.startup.order)
+            delays += other.startup.up_seconds * 1s;
+    }
     return options.after.empty() ? delays : options.after_timeout;
 }
 
