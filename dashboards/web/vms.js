@@ -13,7 +13,9 @@ const rank = ({ state }) => ['bad', 'warn', 'good', 'faint'].indexOf(tone_of(sta
  * @type {(vms: Vm[], items: Item[], status: View['status']) => Vm[]}
  */
 export function shown_vms(vms, items, { armed }) {
-    const down = new Set(items.flatMap((item) => (armed && item.impact ? item.vms : [])));
+    // Another node may run a VM that this one has halted.
+    const outages = items.filter((item) => armed && item.impact && item.code !== 'no-quorum');
+    const down = new Set(outages.flatMap((item) => item.vms));
     return vms
         .map((vm) => (down.has(vm.name) ? { ...vm, state: 'down' } : vm))
         .sort((a, b) => rank(a) - rank(b) || by_name(a, b));

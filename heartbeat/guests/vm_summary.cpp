@@ -188,6 +188,12 @@ std::optional<VmSummary> later_standing(const VmOverview& overview, const Guarde
     return later;
 }
 
+/// Its owner reports the end of a guest that this node has seen, and blames the lease.
+bool is_halted(const VmOverview& overview, const GuardedVm& vm, const VmSummary& summary) {
+    return vm.owner && summary.state == "starting" && summary.why == "there is no lease" &&
+           overview.view.since_seen(vm.uuid, overview.now).has_value();
+}
+
 /// The other members may have started the VM since this node last heard a coordinator. A later
 /// owner vouches only for a guest that it has, since its ownership may have ended too.
 VmSummary checked_standing(const VmOverview& overview, const GuardedVm& vm) {
@@ -199,10 +205,16 @@ VmSummary checked_standing(const VmOverview& overview, const GuardedVm& vm) {
     if (summary.state == "unknown") return summary;
     const bool lags = overview.is_behind || later.has_value();
     if (overview.is_in_quorum && !lags) return summary;
-    summary.why = fmt::format("{}; its last known state is {}{}",
-                              overview.is_in_quorum ? "this node's ledger lags"
-                                                    : "this node has no coordinator or no lease",
-                              summary.state, summary.why.empty() ? "" : " (" + summary.why + ")");
+    if (is_halted(overview, vm, summary))
+        summary.why = fmt::format(
+            "{} has halted it, because its lease has ended; another node may have started it since",
+            name_of(overview.state, vm.owner->member));
+    else
+        summary.why =
+            fmt::format("{}; its last known state is {}{}",
+                        overview.is_in_quorum ? "this node's ledger lags"
+                                              : "this node has no coordinator or no lease",
+                        summary.state, summary.why.empty() ? "" : " (" + summary.why + ")");
     summary.state = "unknown";
     summary.reason = wire::VmReason::other;
     return summary;

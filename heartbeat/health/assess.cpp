@@ -32,6 +32,10 @@ Raised seen_here(const Replies& replies) {
     Raised raise{replies.status.node, replies.findings.machine};
     raise.all.insert(raise.all.end(), replies.findings.checked.begin(),
                      replies.findings.checked.end());
+    // The last check may be minutes old, and the guard is ready only while VMs can start here.
+    if (const api::Room* room = find_room(replies.vms, raise.self); room != nullptr && room->ready)
+        std::erase_if(raise.all,
+                      [](const Finding& one) { return has_code(one, "corosync-no-quorum"); });
     check_own_node(replies, raise);
     if (replies.status.removed) return raise;
     check_nodes(replies, raise);
@@ -185,6 +189,29 @@ void fill_list(const std::vector<Dated>& all, Assessment& result) {
     list.state = list.findings.empty() ? Severity::ok : list.findings.front().severity;
 }
 
+/// Effects whose clauses differ only in the name of their subject.
+struct LikeEffects {
+    std::string pattern;  ///< the clause without that name
+    std::string first;
+    std::string cause;                  ///< empty, or with its colon
+    std::vector<std::string> others{};  ///< their names
+};
+
+void add_effect(const Finding& effect, const std::string& cause, std::vector<LikeEffects>& all) {
+    const std::string& what = effect.what;
+    const std::size_t begin = std::min(what.find(effect.subject), what.size());
+    std::string name = what.substr(begin, effect.subject.size());
+    // "101 (web)" is one name.
+    if (what.compare(begin + name.size(), 2, " (") == 0)
+        name = what.substr(begin, what.find(')', begin) + 1 - begin);
+    const std::string pattern = std::string(what).erase(begin, name.size()) + cause;
+    const auto like = std::ranges::find(all, pattern, &LikeEffects::pattern);
+    if (like == all.end())
+        all.push_back({pattern, what, cause});
+    else if (!name.empty())
+        like->others.push_back(name);
+}
+
 }  // namespace
 
 Assessment assess(const Replies& replies) {
@@ -230,7 +257,7 @@ Assessment assess_silence(const std::string& node, const std::string& time,
 bool describes_outage(const api::Item& item) { return !item.impact.empty() && !item.vms.empty(); }
 
 std::string effects_of(const api::Item& item) {
-    std::vector<std::string> clauses;
+    std::vector<LikeEffects> all;
     for (const Finding& effect : item.effects) {
         const Row& row = row_of(effect);
         // That a missing node takes no VMs is no news, nor a power cut beside a worse fault.
@@ -238,8 +265,17 @@ std::string effects_of(const api::Item& item) {
             ((row_of(item).is & (away | alone)) != 0 && (row.is & closed) != 0) ||
             has_code(effect, "power-cut-no-failover");
         const bool is_in_impact = describes_outage(item) && row.told == Told::outage;
+        // A dead path alone does not say why a node takes no VMs.
+        const bool needs_cause = (row_of(item).is & cut) != 0 && (row.is & closed) != 0;
         if (effect.severity != Severity::advice && !goes_without_saying && !is_in_impact)
-            clauses.push_back(effect.what);
+            add_effect(effect, needs_cause ? ": " + effect.cause : "", all);
+    }
+    std::vector<std::string> clauses;
+    clauses.reserve(all.size());
+    for (const LikeEffects& like : all) {
+        const std::string more =
+            like.others.empty() ? "" : ", likewise " + vm_listing({}, like.others);
+        clauses.push_back(like.first + more + like.cause);
     }
     return first_of(clauses);
 }

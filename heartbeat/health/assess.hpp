@@ -52,12 +52,15 @@ Assessment assess_silence(const std::string& node, const std::string& time,
 /// This node has a quorum, a coordinator and a lease, so its list is that of the cluster.
 bool is_in_cluster(const api::Status& status);
 
+/// No node hears it any more.
+bool is_lost(const api::Peer& peer);
+
 /// Its impact says what becomes of VMs that are down.
 bool describes_outage(const api::Item& item);
 
 /// "n3 is in maintenance (no other node can take web)": an item and its effects in one clause.
 std::string summary_of(const api::Item& item);
-/// The effects alone, of many only the first. Empty: there are none.
+/// The effects alone, like ones as one, of many only the first. Empty: there are none.
 std::string effects_of(const api::Item& item);
 
 }  // namespace inquest::health

@@ -55,18 +55,25 @@ std::optional<Duration> failover_wait(const Replies& replies, const api::Peer& p
     return peer.self_fence_left > Duration::zero() ? peer.self_fence_left : std::nullopt;
 }
 
-/// A sentence if `wait` counts on a BMC, which may have lost its power with its host.
-std::string without_bmc(const Replies& replies, const api::Peer& peer, Duration wait) {
+/// The forecast is that of the last start, and a start order lets the others come earlier.
+std::string start_countdown(Duration wait, std::size_t vms) {
+    if (vms == 1 || wait == Duration::zero()) return countdown(wait);
+    return fmt::format("within {} s", std::chrono::ceil<std::chrono::seconds>(wait).count());
+}
+
+/// A sentence if the finding's wait counts on a BMC, which may have lost its power with its host.
+std::string without_bmc(const Replies& replies, const api::Peer& peer, const Finding& finding) {
     const api::Outage* outage =
         forecast_of(replies.vms, peer.name, api::ForecastFault::power_and_bmc);
     const auto longer = failover_wait(replies, peer, {api::ForecastFault::power_and_bmc});
     const std::string lead = " If the BMC of " + peer.name + " does not answer, ";
     if (outage == nullptr || (!longer && outage->fenced_after)) return "";
     if (!longer) return lead + "you will have to confirm that it is off.";
-    return *longer < wait + proof_slack ? "" : lead + "the start comes " + countdown(*longer) + ".";
+    if (longer < finding.wait.value_or(Duration::zero()) + proof_slack) return "";
+    return lead + "the start comes " + start_countdown(*longer, finding.vms.size()) + ".";
 }
 
-/// Adds "They start by themselves in 19 s", or what keeps them down after the fencing.
+/// Adds "They start by themselves within 19 s", or what keeps them down after the fencing.
 void add_outlook(const Replies& replies, const api::Peer& peer, Finding& finding) {
     const api::Room* room = find_room(replies.vms, finding.node);
     std::vector<std::string> starting, stranded;
@@ -81,7 +88,7 @@ void add_outlook(const Replies& replies, const api::Peer& peer, Finding& finding
     // A fence device that is late may never answer.
     const std::string when = *finding.wait == Duration::zero()
                                  ? "once " + finding.node + " is fenced"
-                                 : countdown(*finding.wait);
+                                 : start_countdown(*finding.wait, starting.size());
     const std::string start =
         (is_one ? " starts by itself " : " start by themselves ") + when + ".";
     const api::Outage* forecast = forecast_of(replies.vms, finding.node, api::ForecastFault::hang);
@@ -93,8 +100,7 @@ void add_outlook(const Replies& replies, const api::Peer& peer, Finding& finding
         finding.impact += fmt::format(" {} counts as fenced {}, but {}.", finding.node,
                                       countdown(*finding.wait), forecast->why);
     } else {
-        finding.impact +=
-            (is_one ? " It" : " They") + start + without_bmc(replies, peer, *finding.wait);
+        finding.impact += (is_one ? " It" : " They") + start + without_bmc(replies, peer, finding);
         finding.remedy =
             "Nothing to do for the failover. Afterwards check " + finding.node + ", and boot it.";
     }
@@ -161,7 +167,8 @@ void describe_failover(const Replies& replies, const api::Peer& peer, Finding& f
         finding.remedy += " Or let the cluster fence it, with `inquest arm`.";
         return;
     }
-    finding.impact += finding.vms.size() == 1 ? " is down." : " are down.";
+    // Until it is fenced, a node that nobody hears may still run them.
+    finding.impact += finding.vms.size() == 1 ? " is presumed down." : " are presumed down.";
     finding.wait =
         failover_wait(replies, peer, {api::ForecastFault::hang, api::ForecastFault::power_and_bmc});
     if (!finding.wait) return ask_person(peer, finding);

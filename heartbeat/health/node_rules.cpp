@@ -15,11 +15,6 @@ using wire::HostError;
 /// A node's guard and its watchdog follow its first heartbeats within this time.
 constexpr Duration startup_time = 20s;
 
-bool is_lost(const api::Peer& peer) {
-    return peer.verdict == Verdict::lost || peer.verdict == Verdict::hung ||
-           peer.verdict == Verdict::held;
-}
-
 std::string proof_of(const api::CondemnedState& condemned) {
     if (condemned.receipt == Receipt::operator_confirmed)
         return condemned.person + " confirmed that it is off";
@@ -288,6 +283,11 @@ Finding waiting_key(const api::Status& status) {
 }
 
 }  // namespace
+
+bool is_lost(const api::Peer& peer) {
+    return peer.verdict == Verdict::lost || peer.verdict == Verdict::hung ||
+           peer.verdict == Verdict::held;
+}
 
 void check_nodes(const Replies& replies, Raised& raise) {
     const api::Status& status = replies.status;

@@ -57,10 +57,30 @@ bool is_renewed(const api::LeaseState& lease) {
     return lease.needed > 0 && static_cast<std::uint64_t>(fresh) >= lease.needed;
 }
 
+/// This node's VMs that it has seen running, and has stopped or paused for lack of a lease.
+std::vector<std::string> halted_vms(const Replies& replies) {
+    std::vector<std::string> names;
+    if (!replies.status.armed || has_lease(replies.status)) return names;
+    for (const api::Vm& vm : replies.vms.vms) {
+        const bool is_paused =
+            vm.state == api::VmState::paused && vm.on_isolation == OnIsolation::pause;
+        if (vm.owner == replies.status.node && vm.wanted != TargetRole::stopped &&
+            vm.on_isolation != OnIsolation::keep_running &&
+            (is_paused || (vm.has_ended && vm.seen)))
+            names.push_back(vm.name);
+    }
+    return names;
+}
+
 /// What becomes of the VMs of a node without quorum.
-std::string quorum_impact(const Replies& replies) {
+std::string quorum_impact(const Replies& replies, const std::vector<std::string>& halted) {
     const api::Status& status = replies.status;
     if (!status.armed) return "";
+    if (!halted.empty())
+        return fmt::format(
+            "{} has halted {}, because its lease has ended. It starts no guarded VM until the "
+            "quorum returns.",
+            status.node, vm_listing(status, halted));
     const auto at_risk = std::ranges::count_if(replies.vms.vms, [&](const api::Vm& vm) {
         return vm.owner == status.node && vm.state == api::VmState::running &&
                vm.on_isolation != OnIsolation::keep_running;
@@ -69,8 +89,9 @@ std::string quorum_impact(const Replies& replies) {
         return status.node + " starts no guarded VM until the quorum returns.";
     if (is_renewed(status.lease))
         return "The VMs of " + status.node +
-               " keep running, as half of the votes renew its lease. No guarded VM starts until "
-               "the quorum returns.";
+               " keep running only while the remaining voters renew its lease. No guarded VM "
+               "starts "
+               "until the quorum returns.";
     const Duration left = status.lease_remaining.value_or(Duration::zero());
     return fmt::format("Unless the quorum returns, {} halts {} VM{} within {} s.", status.node,
                        at_risk, at_risk == 1 ? "" : "s",
@@ -79,11 +100,13 @@ std::string quorum_impact(const Replies& replies) {
 
 Finding lack_of_quorum(const Replies& replies) {
     const api::Status& status = replies.status;
+    const std::vector<std::string> halted = halted_vms(replies);
     Finding finding{.what = status.node + " has no quorum",
                     .cause = fmt::format("{} of {} votes are present, {} are needed",
                                          status.votes_together, status.voters, status.votes_needed),
                     .remedy = "Check the network, and boot the nodes that are off.",
-                    .impact = quorum_impact(replies)};
+                    .impact = quorum_impact(replies, halted),
+                    .vms = halted};
     if (have_others_left(status)) {
         finding.cause = "the other voters were stopped in order";
         finding.remedy = "Boot them, unless " + status.node + " is to be shut down too.";

@@ -36,7 +36,7 @@ export const scenes = {
         head: 'Critical',
         items: ['node-failed n3'],
         says: [
-            'They start by themselves in 31 s.',
+            'They start by themselves within 31 s.',
             /31 s\s+to go/,
             '45 of 60 VMs running, 15 down',
         ],

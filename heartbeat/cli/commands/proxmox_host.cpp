@@ -70,7 +70,7 @@ api::Checks proxmox_checks(bool may_mount) {
         checks.push_back(api::Check{"/etc/pve", api::Check::ok, "mounted and writable"});
     else
         checks.push_back({"/etc/pve", api::Check::warning,
-                          "corosync has no quorum, so it is read-only", "see `pvecm status`",
+                          "corosync has no quorum, so /etc/pve is read-only", "see `pvecm status`",
                           "corosync-no-quorum"});
     const proxmox::Keys& own = cluster->nodes.at(cluster->self);
     if (std::count_if(own.begin(), own.end(),

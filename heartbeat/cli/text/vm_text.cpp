@@ -7,6 +7,7 @@
 #include "heartbeat/core/cluster/vm_state.hpp"
 #include "heartbeat/core/settings/duration_text.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
+#include "heartbeat/health/assess.hpp"
 #include "heartbeat/vm_options/options.hpp"
 
 #include <algorithm>
@@ -162,6 +163,17 @@ const api::Vm* vm_by_uuid(const api::Vms& reply, const std::string& uuid) {
     const auto found =
         std::find_if(all.begin(), all.end(), [&](const api::Vm& vm) { return vm.uuid == uuid; });
     return found == all.end() ? nullptr : &*found;
+}
+
+void doubt_lost_owners(const api::Status& status, api::Vms& reply) {
+    for (api::Vm& vm : reply.vms) {
+        const api::Peer* owner = find_peer(status, vm.owner.value_or(""));
+        if (owner == nullptr || owner->condemned || !health::is_lost(*owner) ||
+            vm.state != api::VmState::running)
+            continue;
+        vm.state = api::VmState::unknown;
+        vm.why = "presumed down: " + owner->name + " is " + owner->verdict.text();
+    }
 }
 
 std::string vm_list_text(const Screen& screen, const api::Vms& reply) {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "heartbeat/api/findings.hpp"
+#include "heartbeat/api/status.hpp"
 #include "heartbeat/api/vms.hpp"
 #include "heartbeat/cli/text/screen.hpp"
 #include "heartbeat/wire/local/control.hpp"
@@ -11,6 +12,9 @@
 #include <string>
 
 namespace inquest::cli {
+
+/// A node's last report counts for some seconds after the node is lost. `health` does not wait.
+void doubt_lost_owners(const api::Status& status, api::Vms& reply);
 
 std::string vm_list_text(const Screen& screen, const api::Vms& reply);
 /// Degraded where one that is wanted does not run.

@@ -84,7 +84,7 @@ def watch_countdown(lab: Lab) -> list[tuple[float, float]]:
         expect("confirm-off" not in str(listed), f"nobody is asked to act: {listed}")
         items = items_of(listed)
         if item := items.get("node-failed n3"):
-            impact = r"vm1 is down\. It starts by itself (in \d+ s|once n3 is fenced)\."
+            impact = r"vm1 is presumed down\. It starts by itself (in \d+ s|once n3 is fenced)\."
             expect(re.fullmatch(impact, item["impact"]), f"it counts down: {item}")
             now = datetime.fromisoformat(listed["time"]).timestamp()
             promises.append((now, now + item["wait_ms"] / 1000))
@@ -107,7 +107,8 @@ def the_watchdog_must_run_out(lab: Lab) -> None:
     miss = statistics.median(misses)
     expect(-TOLERANCE <= miss <= unwatched + TOLERANCE, f"the countdown is true: {misses}")
     first = await_subject(lab, "n3 failed")
-    expect("vm1 is down. It starts by itself in" in first.text, f"it comes in the wait: {first}")
+    promise = "vm1 is presumed down. It starts by itself in"
+    expect(promise in first.text, f"it comes in the wait: {first}")
     expect("confirm-off" not in first.text, f"and asks for nothing: {first}")
     await_items(lab, OTHERS, "node-fenced n3", saying="watchdog")
 

@@ -10,6 +10,7 @@ from torture_history import NO_STORAGE, Answer, Item, Kind
 from torture_report import Report
 
 GUESTS = r"vm\d+(?:(?:, | and )vm\d+)*"
+PROMISE = r"(?:starts by itself in|start by themselves within)"
 OF_OUTAGES = ("vm-down", "vm-failed", "vm-waiting", "vm-paused")
 #: A loaded machine makes these true for a moment, without a fault.
 OF_HEARTBEATS = ("node-suspect", "node-lost", "path-down")
@@ -18,7 +19,8 @@ NEVER_TRUE = ("node-duplicate", "false-fence", "fence-device-wrong", "fence-devi
 
 
 def guests_called_down(text: str) -> list[str]:
-    return re.findall(r"vm\d+", " ".join(re.findall(rf"({GUESTS}) (?:is|are) down", text)))
+    called_down = re.findall(rf"({GUESTS}) (?:is|are) (?:presumed )?down", text)
+    return re.findall(r"vm\d+", " ".join(called_down))
 
 
 def judge_health(facts: Facts, answer: Answer, report: Report) -> None:
@@ -70,7 +72,7 @@ def parts_to_name(facts: Facts, answer: Answer) -> list[str]:
 
 def judge_countdown(facts: Facts, answer: Answer, item: Item, report: Report) -> None:
     """Only if the node's fault stays the only one: no forecast knows the next."""
-    promise = re.search(rf"({GUESTS}|It|They) starts? by (?:itself|themselves) in", item.impact)
+    promise = re.search(rf"({GUESTS}|It|They) {PROMISE}", item.impact)
     if not promise or not item.wait:
         return
     truth, due = facts.truth, answer.time + item.wait + STARTING_TAKES

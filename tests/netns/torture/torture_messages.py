@@ -7,14 +7,14 @@ import re
 from torture_account import judge_outage
 from torture_bounds import MAY_LAG
 from torture_facts import Facts, seconds_in
-from torture_health import guests_called_down
+from torture_health import PROMISE, guests_called_down
 from torture_history import Kind, Message, Outage
 from torture_report import Report
 
 STAMP = r"\w{3} \d\d (\d\d:\d\d:\d\d)"
 DOWNTIME = rf"(vm\d+) was down for (up to )?(\S+) from {STAMP}"
 OPEN_PATH = r"Still open: the path (lan-\w) is down(?: for (?:ports? [^.]*? of )?(n\d+))?"
-ALARM = r"(?:is|are) down|not been seen|is not fenced|by (?:itself|themselves) in|needs a person"
+ALARM = rf"(?:is|are) (?:presumed )?down|not been seen|is not fenced|{PROMISE}|needs a person"
 
 
 def judge_message(facts: Facts, message: Message, report: Report) -> None:

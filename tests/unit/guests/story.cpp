@@ -239,6 +239,10 @@ TEST_CASE("guest story: without a coordinator only a guest that is seen has a st
           "lease)");
     scene.tell(1, {seen(wire::VmState::running)});
     CHECK(shown().state == "running");
+    scene.tell(1, {seen(wire::VmState::absent, "there is no lease")});
+    CHECK(shown().state == "unknown");
+    CHECK(shown().why ==
+          "n1 has halted it, because its lease has ended; another node may have started it since");
 }
 
 TEST_CASE("guest story: an unknown VM comes with the age of the last evidence") {

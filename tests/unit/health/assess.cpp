@@ -1,4 +1,5 @@
 // Causes and their effects, failovers, mutes, and the messages that follow from them.
+#include "heartbeat/cli/text/vm_text.hpp"
 #include "heartbeat/health/report_text.hpp"
 #include "heartbeat/wire/bus/health_report.hpp"
 #include "tests/unit/health/mailbox.hpp"
@@ -24,17 +25,19 @@ TEST_CASE("health: a dead node is one item, which counts down and offers no conf
         return list.findings[0];
     };
     CHECK(item_at(11s).impact ==
-          "101 (web) is down. It starts by itself in 3 s. If the BMC of n3 does not answer, the "
+          "101 (web) is presumed down. It starts by itself in 3 s. If the BMC of n3 does not "
+          "answer, the "
           "start comes in 161 s.");
     CHECK(item_at(20s).impact ==
-          "101 (web) is down. It starts by itself once n3 is fenced. If the BMC of n3 does not "
+          "101 (web) is presumed down. It starts by itself once n3 is fenced. If the BMC of n3 "
+          "does not "
           "answer, the start comes in 152 s.");
-    CHECK(item_at(153s).impact == "101 (web) is down. It starts by itself in 19 s.");
+    CHECK(item_at(153s).impact == "101 (web) is presumed down. It starts by itself in 19 s.");
     CHECK_FALSE(has(api::to_json(item_at(153s)), "confirm-off"));
     view.n3().self_fence_left = 5s;
     CHECK(item_at(200s).wait == 5s);
     view.strand_vm();
-    CHECK(item_at(153s).impact == "101 (web) is down. No other node can take 101 (web).");
+    CHECK(item_at(153s).impact == "101 (web) is presumed down. No other node can take 101 (web).");
     view.n3().self_fence_left.reset();
     CHECK(item_at(200s).command == "inquest confirm-off n3");
     view.n3().condemned->is_fencing = true;
@@ -93,6 +96,56 @@ TEST_CASE("health: a small difference in memory is no reason to advise a rebalan
     view.vms.rebalance = {{.vm = "101", .from = "n3", .to = "n1", .from_percent = 24}};
     view.after();
     CHECK(view.after(1h).list.advice.empty());
+}
+
+TEST_CASE("health: several VMs start within the wait, since some come before the last") {
+    NodeView view;
+    view.status.vms.push_back({.name = "102", .owner = "n3"});
+    view.lose_n3(11s);
+    CHECK(view.after().list.findings.at(0).impact ==
+          "101 (web) and 102 are presumed down. They start by themselves within 3 s. If the BMC of "
+          "n3 does not answer, the start comes within 161 s.");
+}
+
+TEST_CASE("health: like effects are one, and a dead path says why no VM starts") {
+    api::Item item{finding_of("path-down", {.subject = "lan-a"})};
+    for (const std::string node : {"n1", "n2", "n3", "n4"}) {
+        item.effects.push_back(finding_of(
+            "node-takes-no-vms", {.subject = node,
+                                  .what = node + " takes no VMs",
+                                  .cause = node == "n4" ? "it hangs" : "corosync has no quorum"}));
+    }
+    for (const std::string vm : {"101 (web)", "102 (db)"}) {
+        item.effects.push_back(finding_of(
+            "vm-no-failover", {.subject = vm.substr(0, 3), .what = "no node can take " + vm}));
+    }
+    CHECK(effects_of(item) ==
+          "n1 takes no VMs, likewise n2 and n3: corosync has no quorum; n4 takes no VMs: it hangs; "
+          "no node can take 101 (web), likewise 102 (db)");
+}
+
+TEST_CASE("health: a check's word on corosync ends when the guard can start VMs again") {
+    NodeView view;
+    view.findings.checked = {
+        finding_of("corosync-no-quorum", {.subject = "n1/etc/pve", .node = "n1"})};
+    view.vms.rooms[0].ready = false;
+    CHECK(view.after().report.findings.size() == 1);
+    view.vms.rooms[0].ready = true;
+    CHECK(view.after().report.findings.empty());
+    CHECK(view.after().list.state == Severity::ok);
+}
+
+TEST_CASE("health: `vm list` does not show a VM as running that the list presumes down") {
+    NodeView view;
+    const api::Vm& vm = view.vms.vms[0];
+    view.n3().verdict = Verdict::suspect;
+    cli::doubt_lost_owners(view.status, view.vms);
+    CHECK(vm.state == api::VmState::running);
+    view.n3().verdict = Verdict::lost;
+    cli::doubt_lost_owners(view.status, view.vms);
+    CHECK(vm.state == api::VmState::unknown);
+    CHECK(vm.why == "presumed down: n3 is lost");
+    CHECK(view.after().list.findings.at(0).impact.starts_with("101 (web) is presumed down."));
 }
 
 TEST_CASE("health: the first message goes at once only where the wait is over a minute") {

@@ -115,6 +115,8 @@ NodeView with_fault(const Row& row) {
         view.findings.checked = {handed};
     else
         faults.at(row.code)(view);
+    // A ready guard would refute it.
+    if (row.code == "corosync-no-quorum") view.vms.rooms.clear();
     view.after();
     return view;
 }

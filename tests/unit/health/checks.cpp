@@ -226,13 +226,31 @@ TEST_CASE("checks: a node without quorum says what becomes of its VMs") {
     const auto impact = [&] { return view.after().list.findings.at(0).impact; };
     CHECK(impact() == "Unless the quorum returns, n3 halts 1 VM within 29 s.");
     view.status.lease = {30s, 2, {{"n1", 20s}, {"n2", 20s}, {"n3", 0s}, {"n4", 100ms}}};
-    CHECK(impact().starts_with("The VMs of n3 keep running"));
+    CHECK(impact().starts_with("The VMs of n3 keep running only while the remaining voters"));
     view.status.lease.grants.back().age = 3s;
     CHECK(impact().starts_with("Unless the quorum returns"));
     view.vms.vms[0].on_isolation = OnIsolation::keep_running;
     CHECK(impact() == "n3 starts no guarded VM until the quorum returns.");
     view.status.armed = false;
     CHECK(impact().empty());
+}
+
+TEST_CASE("checks: a node without a lease names the VMs that it has halted") {
+    NodeView view("n3");
+    view.status.quorate = false;
+    view.status.lease_remaining = 0s;
+    api::Vm& vm = view.vms.vms[0];
+    vm.state = api::VmState::unknown;
+    vm.has_ended = true;
+    const auto item = [&] { return view.after().list.findings.at(0); };
+    CHECK(item().vms.empty());
+    vm.seen = 13s;
+    CHECK(item().vms == std::vector<std::string>{"101"});
+    CHECK(item().impact ==
+          "n3 has halted 101 (web), because its lease has ended. It starts no guarded VM until the "
+          "quorum returns.");
+    vm.wanted = TargetRole::stopped;
+    CHECK(item().vms.empty());
 }
 
 }  // namespace inquest::health::test::checks_test
