@@ -75,6 +75,13 @@ bool is_among(const Downtime& one, const std::vector<Downtime>& all) {
     return std::ranges::any_of(all, [&](const Downtime& other) { return is_same(one, other); });
 }
 
+/// The message ends a lack of the quorum that has been told.
+bool was_away(const News& news, const Observation& seen) {
+    return std::ranges::any_of(news.ended, [&](const Tracked& one) {
+        return one.problem.key == node_key(seen.node) && !one.told_begin.empty();
+    });
+}
+
 /// This node's downtimes as the history has them, and those that no node could measure.
 std::vector<Downtime> downtimes_since(Wall since, const std::vector<Downtime>& own,
                                       const std::vector<Downtime>& shared) {
@@ -102,7 +109,7 @@ class Story {
  public:
     Story(const News& news, const std::vector<incidents::Event>& events, const Observation& seen,
           const std::vector<Downtime>& shared)
-        : news_(news), seen_(seen), events_(events) {
+        : news_(news), seen_(seen), events_(events), was_away_(was_away(news, seen)) {
         for (const auto* list : {&news.begun, &news.ended}) {
             for (const Tracked& one : *list) {
                 if (one.problem.is_failure) names_.insert(one.problem.node + one.problem.vm);
@@ -112,7 +119,7 @@ class Story {
              downtimes_since(story_begin(news), incidents::downtimes_of(events), shared)) {
             // A VM without a node was down before this node began to measure.
             const bool has_node_failed = (!one.node.empty() && names_.contains(one.node)) ||
-                                         (!one.is_exact && is_power_cut(news));
+                                         (!one.is_exact && (is_power_cut(news) || was_away_));
             if (names_.contains(one.vm) || (has_node_failed && !incidents::is_planned(one.cause)))
                 downtimes_.push_back(one);
         }
@@ -125,19 +132,20 @@ class Story {
     bool has_failure() const { return !names_.empty(); }
 
     std::string subject() const {
-        Lines failures, warnings;
+        Lines parts, others;
         for (const auto* list : {&news_.begun, &news_.ended}) {
             for (const Tracked& one : *list) {
                 const Problem& problem = one.problem;
                 if (!problem.is_notable && has_downtime(problem.vm)) continue;
                 if (one.end && problem.over.empty()) continue;
                 if (!problem.is_failure && one.end && !news_.begun.empty()) continue;
-                Lines& some = problem.is_failure ? failures : warnings;
+                Lines& some =
+                    (problem.is_failure && !one.end) || is_power_cut(one) ? parts : others;
                 some.insert(is_power_cut(one) ? some.begin() : some.end(),
                             one.end ? problem.over : problem.what);
             }
         }
-        Lines parts = has_failure() ? failures : warnings;
+        parts.insert(parts.end(), others.begin(), others.end());
         if (const std::size_t count = parts.size(); count > 3) {
             parts.resize(2);
             parts.push_back(fmt::format("{} more", count - 2));
@@ -197,7 +205,7 @@ class Story {
             const EntryFact entry = accepted_entry(event);
             if (entry == EntryFact::condemned) results.clear();
             if (entry == EntryFact::fence_result && !results.insert(event.reason).second) continue;
-            if (tells_of_recovery(event) && (has_failed("node") || has_failed("vm")))
+            if (tells_of_recovery(event) && (was_away_ || has_failed("node") || has_failed("vm")))
                 lines.push_back(time_text(event.time) + " " + plain(event) + ".");
             const auto down = incidents::downtime_in(event);
             if (down && !down->new_node.empty() && !incidents::is_planned(down->cause) &&
@@ -238,7 +246,9 @@ class Story {
         for (const Downtime& down : downtimes_) {
             if (down.begin > one.begin || (down.end && *down.end < one.begin - shown_within))
                 continue;
-            const bool is_on_node = !problem.node.empty() && down.node == problem.node;
+            // A node notices its own boot, and its own lack of a quorum, when they happen.
+            const bool is_on_node =
+                !problem.node.empty() && down.node == problem.node && down.node != seen_.node;
             const bool is_cut = is_power_cut(one) && !down.is_exact;
             if (down.vm == problem.vm || (problem.is_failure && is_on_node) || is_cut)
                 begin = down.begin;
@@ -277,6 +287,7 @@ class Story {
     const News& news_;
     const Observation& seen_;
     const std::vector<incidents::Event>& events_;
+    bool was_away_;
     std::set<std::string> names_;  ///< of the nodes and VMs that have failed
     std::vector<Downtime> downtimes_;
 };
@@ -320,8 +331,6 @@ Message compose(News news, const Observation& seen, const std::vector<incidents:
         std::ranges::any_of(news.begun, [](const Tracked& one) { return one.problem.is_failure; });
     const bool is_known =
         std::ranges::none_of(news.ended, [](const Tracked& one) { return one.told_begin.empty(); });
-    const bool was_away = std::ranges::any_of(
-        news.ended, [&](const Tracked& one) { return one.problem.key == node_key(seen.node); });
     Lines costs = story.costs();
     // The lack of a record proves nothing, so the message says only what holds now.
     if (costs.empty() && story.has_failure() && seen.has_quorum && !seen.labels.empty())
@@ -330,8 +339,6 @@ Message compose(News news, const Observation& seen, const std::vector<incidents:
     if (is_power_cut(news) && !seen.labels.empty())
         costs.insert(costs.begin(),
                      "The VMs went down with their nodes; `inquest report` says for how long.");
-    else if (!seen.has_quorum || was_away)
-        costs.push_back(seen.node + " cannot tell which VMs ran while it was out of the cluster.");
     const std::string subject =
         fmt::format("[{}] {}{}", seen.cluster, is_over ? "Resolved: " : "", story.subject());
     return {.cluster = seen.cluster,

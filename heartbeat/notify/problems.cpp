@@ -3,6 +3,7 @@
 #include "heartbeat/base/shell_word.hpp"
 #include "heartbeat/health/assess.hpp"
 #include "heartbeat/health/code.hpp"
+#include "heartbeat/health/rules.hpp"
 #include "heartbeat/incidents/downtime.hpp"
 
 #include <fmt/format.h>
@@ -67,6 +68,17 @@ Problem call_for_help(const api::Item& item) {
             .is_listed = false};
 }
 
+/// It has a key of its own, because an earlier message may have said that the VMs keep running.
+Problem halt(const api::Status& status, const api::Item& item) {
+    return {.key = halt_key,
+            .is_failure = true,
+            .is_urgent = true,
+            .what = item.node + " has halted " + health::vm_listing(status, item.vms),
+            .why = "its lease has ended",
+            .impact = item.impact,
+            .is_listed = false};
+}
+
 /// A problem that is not told is still tracked, so that it does not seem to have ended.
 void add_item(const api::Item& item, bool is_armed, Observation& seen) {
     Problem cause = problem_of(item);
@@ -113,11 +125,18 @@ Observation observe(const api::Status& status, const api::Health& list, bool had
         for (Problem& own : seen.problems) {
             if (!had_quorum) own.grace = std::max(own.grace, boot_grace);
         }
+        for (const api::Item& item : list.findings) {
+            if (!status.maintenance && health::has_code(item, "no-quorum") && !item.vms.empty())
+                seen.problems.push_back(halt(status, item));
+        }
         return seen;
     }
     for (Problem& one : seen.problems) {
         if (!one.vm.empty() && !one.is_notable)
             one.over = "the outage of " + label_in(seen, one.vm) + " has ended";
+        const auto vm = std::ranges::find(status.vms, one.vm, &api::BriefVm::name);
+        if (vm != status.vms.end() && vm->state == api::VmState::waiting)
+            one.awaits_order = std::exchange(one.is_under_way, false);
     }
     seen.present.insert(seen.node);
     for (const api::Peer& peer : status.peers) {

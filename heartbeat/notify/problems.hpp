@@ -32,6 +32,7 @@ struct Problem {
     std::string impact{};       ///< sentences on its VMs
     bool is_listed = true;      ///< false: it is muted, mere advice, or the effect of another one
     bool needs_arming = false;  ///< a disarmed cluster cannot tell whether it has ended
+    bool awaits_order = false;  ///< its VM waits for its turn to start
 };
 
 struct Observation {
@@ -47,6 +48,8 @@ struct Observation {
 };
 
 inline constexpr const char* power_cut_key = "power-cut:";
+/// This node has halted its VMs. The end of its lack of a quorum tells the end of that too.
+inline constexpr const char* halt_key = "halt:";
 
 inline std::string node_key(const std::string& node) { return "node:" + node; }
 

@@ -40,6 +40,7 @@ std::string topic(char sign, const Tracked& one) {
 bool is_untold(const Tracked& one, const std::string& target) {
     if (!one.confirmed || one.told_end.contains(target)) return false;
     if (!one.end) return !one.told_begin.contains(target) && one.problem.grace != Duration::max();
+    if (one.problem.key == halt_key) return false;
     return !one.told_begin.empty() || one.problem.is_notable ||
            one.last_seen - *one.confirmed > 2min;
 }
@@ -102,14 +103,19 @@ void Tracker::see(const Problem& problem, Wall now) {
     Tracked& one = problems_.try_emplace(problem.key, fresh).first->second;
     if (!one.told_end.empty()) one = fresh;
     update_grace(one, problem.grace, now);
-    // A fenced node that boots looks merely suspect for a moment.
-    if (problem.is_notable || !one.problem.is_notable) {
+    if (problem.is_notable && one.confirmed && problem.key == node_key(node_)) {
+        // What this node saw before it crashed keeps its name and its time.
+        if (!std::exchange(one.problem.is_notable, true)) one.problem.over += "; " + problem.what;
+        one.problem.afterwards = problem.afterwards;
+    } else if (problem.is_notable || !one.problem.is_notable) {
+        // A fenced node that boots looks merely suspect for a moment.
         const Problem before = std::exchange(one.problem, problem);
         // The end of a failure names that failure, and not the last step of its recovery.
         const bool is_settled = !one.told_begin.empty() || problem.grace == Duration::max();
         if (one.confirmed && is_settled && problem.is_failure && !problem.is_notable) {
             one.problem.what = before.what;
             one.problem.why = before.why;
+            if (problem.vm.empty()) one.problem.over = before.over;
         }
     }
     one.last_seen = now;
@@ -207,6 +213,19 @@ void Tracker::count_short_outage(const Tracked& one, Wall now) {
         now);
 }
 
+/// The others may know more of this node's absence, so they get their turns first. If only this
+/// node has told of it, nobody else will tell its end.
+bool Tracker::yields(const Tracked& one, const std::string& target, Wall now) const {
+    if (!one.end || one.problem.key != node_key(node_)) return false;
+    const auto topics = announced_.find(target);
+    const bool is_announced =
+        topics != announced_.end() && topics->second.contains(topic('+', one));
+    if (!is_announced && one.told_begin.contains(target)) return false;
+    const Wall latest = *one.end + gathering_max;
+    const Wall settled = is_announced ? latest : std::clamp(unsettled_, *one.end, latest);
+    return now < settled + turn_length * static_cast<int>(senders_ + turn_ + 1);
+}
+
 Wall Tracker::ready_at(const News& news, const std::string& target) const {
     Wall first = Wall::max(), last = unsettled_ + quiet_time;
     for (const Tracked& one : news.begun) {
@@ -223,7 +242,7 @@ Wall Tracker::ready_at(const News& news, const std::string& target) const {
     // A VM may be waiting for the node that has just returned.
     const auto is_of_vm = [](const Tracked& one) { return !one.problem.vm.empty(); };
     if (news.begun.empty() && std::ranges::any_of(news.lasting, is_of_vm)) last = Wall::max();
-    return std::max(std::min(last, first + gathering_max), not_before_);
+    return std::max(std::min(last, std::max(first, not_before_) + gathering_max), not_before_);
 }
 
 std::optional<News> Tracker::due(const std::string& target, Wall now) const {
@@ -236,24 +255,28 @@ std::optional<News> Tracker::due(const std::string& target, Wall now) const {
     News news{.time = now};
     for (const auto& [key, one] : problems_) {
         const bool is_calming = one.end && now - *one.end < calm_time(one.problem);
-        // The others know more of this node's absence, so they get the time to tell it first.
-        const bool yields =
-            one.end && key == node_key(node_) &&
-            now - *one.end < gathering_max + turn_length * static_cast<int>(senders_ + turn_ + 1);
-        if (yields || (is_calming && !one.problem.is_failure)) continue;
+        if (yields(one, target, now) || (is_calming && !one.problem.is_failure)) continue;
+        // Without a quorum nothing is recorded, so another node would tell this end again.
+        if (one.end && !has_quorum_) continue;
         if (is_untold(one, target))
             (one.end ? news.ended : news.begun).push_back(one);
-        else if (one.confirmed && !one.end && !one.told_end.contains(target))
+        else if ((one.confirmed || one.problem.awaits_order) && !one.end &&
+                 !one.told_end.contains(target))
             news.lasting.push_back(one);
     }
     if (news.begun.empty() && news.ended.empty()) return std::nullopt;
     if (now < ready_at(news, target) + turn_length * static_cast<int>(turn_)) return std::nullopt;
+    // A wait is no failure. But who reads that a VM is down must also read that it runs again.
+    if (std::ranges::any_of(news.begun, [](const Tracked& one) { return one.problem.is_notable; }))
+        std::ranges::copy_if(news.lasting, std::back_inserter(news.begun),
+                             [](const Tracked& one) { return !one.confirmed; });
     return news;
 }
 
-void Tracker::delivered(const std::string& target, std::string_view topics, Wall time) {
+void Tracker::delivered(const std::string& target, std::string_view topics, Wall time,
+                        Recorded recorded) {
     retries_.erase(target);
-    for (std::size_t at = 0; at < topics.size(); at += topic_bytes) {
+    for (std::size_t at = 0; recorded == Recorded::yes && at < topics.size(); at += topic_bytes) {
         const std::string begin = "+" + std::string(topics.substr(at + 1, topic_bytes - 1));
         if (topics[at] == '+')
             announced_[target].insert(begin);

@@ -13,6 +13,7 @@
 
 #include <chrono>
 #include <cstddef>
+#include <cstdint>
 #include <map>
 #include <optional>
 #include <set>
@@ -43,7 +44,7 @@ struct Tracked {
 struct News {
     std::vector<Tracked> begun;
     std::vector<Tracked> ended;
-    std::vector<Tracked> lasting;  ///< told before
+    std::vector<Tracked> lasting;  ///< told before, or VMs that wait for their turn to start
     Wall time{};
 };
 
@@ -55,6 +56,9 @@ std::vector<std::string> topics_of(const News& news);
 std::optional<Problem> problem_of_cold_start(const std::string& node, const Boots& boots,
                                              const std::vector<incidents::Event>& events);
 
+/// Whether the other nodes learn of a message. They do not if its sender had no quorum.
+enum class Recorded : std::uint8_t { no, yes };
+
 class Tracker {
  public:
     /// Call it about once a second.
@@ -63,7 +67,8 @@ class Tracker {
     /// Nothing unless it is this node's turn to send.
     std::optional<News> due(const std::string& target, Wall now) const;
     /// Any node has delivered a message that was written at `time` or shortly before.
-    void delivered(const std::string& target, std::string_view topics, Wall time);
+    void delivered(const std::string& target, std::string_view topics, Wall time,
+                   Recorded recorded = Recorded::yes);
     void failed(const std::string& target, Wall now);
     /// The cause of its failures may be gone.
     void retry_soon(const std::string& target) { retries_.erase(target); }
@@ -86,6 +91,7 @@ class Tracker {
     void update_ends(const Observation& seen, const std::set<std::string>& targets, Wall now);
     void count_short_outage(const Tracked& one, Wall now);
     void shift_times(Duration step);
+    bool yields(const Tracked& one, const std::string& target, Wall now) const;
     Wall ready_at(const News& news, const std::string& target) const;
 
     std::map<std::string, Tracked> problems_;

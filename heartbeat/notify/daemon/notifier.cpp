@@ -225,7 +225,8 @@ void Notifier::finish_deliveries() {
             continue;
         }
         for (const std::string& topics : topics_of(sent.news)) {
-            tracker_.delivered(target, topics, sent.news.time);
+            tracker_.delivered(target, topics, sent.news.time,
+                               sent.has_quorum ? Recorded::yes : Recorded::no);
             // What a node says without quorum does not replace the message of the majority.
             if (sent.has_quorum)
                 daemon_.ask({.verb = wire::Verb::ask,

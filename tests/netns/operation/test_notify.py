@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import re
+import time
 
 from check import ask, await_all, eventually, expect, expect_one_error, needs
 from guests import await_boot, start_guarded
@@ -115,6 +116,48 @@ def test_a_node_without_quorum_speaks_when_its_network_returns(lab: Lab) -> None
     lab.heal_all()
     mail = await_message(lab, "admin@example.org", 1)
     expect(mail["subject"] == "[lab] n1 has no quorum", f"{mail}")
+
+
+@needs(nodes=4, vms=2, members="ledger", slow=True, bound=900)
+def test_a_lost_quorum_is_told_with_its_halt_and_its_end(lab: Lab) -> None:
+    def await_subject(words: str) -> dict:
+        def found() -> list[dict]:
+            return [one for one in received(lab, "admin@example.org") if words in one["subject"]]
+
+        return eventually(found, f"a subject says '{words}'", 150, pause=1)[0]
+
+    def show(*commands: str) -> None:
+        for node in ("n2", "n4"):
+            for command in commands:
+                said = lab.run(node, "inquest", *command.split()).out
+                print(f"--- {node} {time.strftime('%X')} inquest {command}\n{said}")
+
+    for node in (*NODES, "n4"):
+        start_notifier(lab, node)
+    add(lab, f"mail --mail admin@example.org --smtp smtp://{start_inbox(lab)}")
+    start_guarded(lab, "n2", "vm1")
+    start_guarded(lab, "n3", "vm2")
+    try:
+        lab.kill("n1")
+        lab.kill("n3")
+        expect("keep running" in await_subject("n2 has no quorum")["text"], "half of the votes")
+        await_subject("n4 has no quorum")
+        time.sleep(3)  # n4 saves that it has told this
+        lab.kill("n4")
+        expect("keep running" not in await_subject("n2 has halted vm1")["text"], "it is corrected")
+        print(*(lab.run("n2", "inquest", *words).out for words in (["health"], ["vm", "list"])))
+        for node in ("n1", "n3", "n4"):
+            lab.start(node)
+            start_notifier(lab, node)
+        over = await_subject("n2 has a quorum again")
+        for words in ("vm1 was down", "vm2 was down", "n1 booted", "n4 booted"):
+            expect(words in over["text"], f"the all-clear says '{words}'")
+        own = await_subject("n4 has a quorum again; n4 booted after a crash")
+        expect("n4 has no quorum: 2 of 4 votes" in own["text"], "the outage keeps its name")
+    finally:
+        for mail in received(lab, "admin@example.org"):
+            print(f"=== {mail['subject']}\n{mail['text']}")
+    show("health", "vm list", "incident list", "report")
 
 
 @needs(nodes=2, members="ledger", bound=600)

@@ -24,7 +24,8 @@ struct Mailbox {
             if (!news) continue;
             sent.push_back(compose(*news, seen, {}));
             for (const std::string& topics : topics_of(*news))
-                tracker.delivered("mail", topics, view.now);
+                tracker.delivered("mail", topics, view.now,
+                                  seen.has_quorum ? notify::Recorded::yes : notify::Recorded::no);
         }
         return sent;
     }

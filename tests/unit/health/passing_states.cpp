@@ -100,6 +100,35 @@ TEST_CASE("message: the end of an outage names the outage, and not the start tha
     CHECK(has(mailbox.during(view, 1min).at(0).body, "101 (web) is down: no node can run it."));
 }
 
+TEST_CASE("message: a failover that waits for the start order is told at once, and at its end") {
+    NodeView view;
+    Mailbox mailbox;
+    view.lose_n3(12s);
+    view.n3().condemned->receipt = Receipt::power_off;
+    view.vm() = {.name = "101", .state = VmState::waiting, .why = "waits until 100 runs"};
+    view.vms.vms[0].awaits_order = true;
+    const auto first = mailbox.during(view, 15s);
+    REQUIRE(first.size() == 1);
+    CHECK(has(first[0].subject, "n3 failed and was fenced"));
+    CHECK(has(first[0].body, "101 waits for its turn to start"));
+    CHECK(mailbox.during(view, 80s).empty());
+    view.vm().state = VmState::running;
+    CHECK(has(mailbox.during(view, 35s).at(0).subject, "the outage of 101 has ended"));
+}
+
+TEST_CASE("message: a node without a quorum tells when it has halted its VM") {
+    NodeView view("n3");
+    Mailbox mailbox;
+    view.status.quorate = false;
+    CHECK(mailbox.during(view, 1min).at(0).subject == "[prod] n3 has no quorum");
+    view.status.lease_remaining = 0s;
+    view.vms.vms[0].state = VmState::unknown;
+    view.vms.vms[0].has_ended = true;
+    view.vms.vms[0].seen = 1s;
+    CHECK(mailbox.during(view, 1s).at(0).subject == "[prod] n3 has halted 101 (web)");
+    CHECK(mailbox.during(view, 1h).empty());
+}
+
 TEST_CASE("message: the fourth short outage of a path within a day gets one") {
     NodeView view;
     Mailbox mailbox;

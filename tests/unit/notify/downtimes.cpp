@@ -32,7 +32,9 @@ Tracked ended(const Problem& problem, Duration begin) {
     return {.problem = problem, .begin = zero + begin, .end = zero + begin + 1s};
 }
 
-Observation in_cluster() { return {.cluster = "lab", .node = "n1", .has_quorum = true}; }
+Observation in_cluster() {
+    return {.cluster = "lab", .node = "n1", .has_quorum = true, .present = {"n1"}};
+}
 
 }  // namespace
 
@@ -66,6 +68,27 @@ TEST_CASE("message: a power cut and a crash after it both count, and each has it
           "restarted after a power cut or a crash; web failed on n3");
     CHECK(message.body.find(":40 the whole cluster restarted") != std::string::npos);
     CHECK(message.body.find(":52 web failed on n3") != std::string::npos);
+}
+
+TEST_CASE("message: the end of a lost quorum has each downtime, and hides no new warning") {
+    Tracked quorum = ended(
+        {.key = "node:n1", .node = "n1", .is_failure = true, .over = "n1 has a quorum again"}, 40s);
+    quorum.told_begin = {"mail"};
+    const Tracked cable{.problem = {.what = "lan-b is down"}};
+    std::vector history{shared("db", "node", 40s, 100s), shared("web", "quorum", 80s, 100s)};
+    history[0].is_exact = history[1].is_exact = false;
+    const News news{.begun = {cable}, .ended = {quorum}, .time = zero + 130s};
+    CHECK(compose(news, in_cluster(), {}, history).subject ==
+          "[lab] db was down for up to 1m00s, web for up to 20s; lan-b is down; n1 has a quorum "
+          "again");
+}
+
+TEST_CASE("message: a node's boot is not dated by the downtime of its VM") {
+    std::vector history{shared("web", "node", 10s, 50s)};
+    history[0].node = "n1";
+    history[0].is_exact = false;
+    const News news{.ended = {ended(unclean_boot("n1"), 45s)}, .time = zero + 200s};
+    CHECK(compose(news, in_cluster(), {}, history).body.find(":45 n1 booted") != std::string::npos);
 }
 
 }  // namespace inquest::notify::downtimes_test

@@ -21,10 +21,20 @@ Problem fenced(const std::string& node) {
 Problem vm_down() { return {.key = "down:web", .vm = "web", .is_failure = true, .grace = 1min}; }
 Problem path_down() { return {.key = "path:lan-a", .grace = 2min}; }
 
+Problem no_quorum(const std::string& node) {
+    return {.key = node_key(node),
+            .node = node,
+            .is_failure = true,
+            .grace = 15s,
+            .what = node + " has no quorum",
+            .over = node + " has a quorum again"};
+}
+
 struct Cluster {
     std::map<std::string, Tracker> trackers;
     std::set<std::string> up{"n1", "n2", "n3"};
     std::set<std::string> without_mail;
+    bool has_quorum = true;
     std::map<std::string, std::vector<Problem>> own;  ///< what only one node sees
     Wall now = Wall{} + 1000h;
 
@@ -35,7 +45,7 @@ struct Cluster {
             std::map<std::string, News> due;
             for (const std::string& node : up) {
                 Observation seen{
-                    .node = node, .has_quorum = true, .problems = own[node], .present = up};
+                    .node = node, .has_quorum = has_quorum, .problems = own[node], .present = up};
                 seen.problems.insert(seen.problems.end(), problems.begin(), problems.end());
                 for (const char* other : {"n1", "n2", "n3"}) {
                     if (!up.contains(other)) seen.absent.insert(other);
@@ -54,7 +64,11 @@ struct Cluster {
         for (const Tracked& one : news.begun) sent.back() += " +" + one.problem.key;
         for (const Tracked& one : news.ended) sent.back() += " -" + one.problem.key;
         for (const std::string& topics : topics_of(news)) {
-            for (const std::string& each : up) trackers[each].delivered("mail", topics, now);
+            if (has_quorum) {
+                for (const std::string& each : up) trackers[each].delivered("mail", topics, now);
+            } else {
+                trackers[node].delivered("mail", topics, now, Recorded::no);
+            }
         }
     }
 
@@ -213,6 +227,37 @@ TEST_CASE("tracker: a problem that is over on one node only is told again") {
     CHECK(cluster.pass(5min) == Texts{"n1 +path:lan-a"});
     cluster.own.erase("n1");
     CHECK(cluster.pass(10min) == Texts{"n1 -path:lan-a", "n2 +path:lan-a"});
+}
+
+TEST_CASE("tracker: a lost quorum ends after 30 s, and an end that fell into it is told once") {
+    Cluster cluster;
+    CHECK(cluster.pass(3min, {path_down()}) == Texts{"n1 +path:lan-a"});
+    CHECK(cluster.pass(4min).empty());
+    cluster.up = {"n1"};
+    cluster.has_quorum = false;
+    CHECK(cluster.pass(10min, {no_quorum("n1")}) == Texts{"n1 +node:n1"});
+    const Problem halt{.key = halt_key, .is_failure = true, .is_urgent = true};
+    CHECK(cluster.pass(1min, {no_quorum("n1"), halt}) == Texts{"n1 +halt:"});
+    cluster.up = {"n1", "n2", "n3"};
+    cluster.has_quorum = true;
+    cluster.restart("n2");
+    cluster.restart("n3");
+    CHECK(cluster.pass(32s) == Texts{"n1 -node:n1 -path:lan-a"});
+    CHECK(cluster.pass(1h).empty());
+}
+
+TEST_CASE("tracker: a node that crashes without a quorum ends that outage by its name") {
+    Cluster cluster{.up = {"n1"}, .has_quorum = false};
+    const Wall begin = cluster.now;
+    CHECK(cluster.pass(1min, {no_quorum("n1")}).size() == 1);
+    cluster.restart("n1");
+    cluster.has_quorum = true;
+    cluster.pass(1s, {unclean_boot("n1")});
+    cluster.pass(1s);
+    const Tracked told = cluster.trackers["n1"].due("mail", cluster.now + 1min).value().ended.at(0);
+    CHECK(told.begin == begin);
+    CHECK(told.problem.what == "n1 has no quorum");
+    CHECK(told.problem.over == "n1 has a quorum again; n1 booted after a crash or a power cut");
 }
 
 TEST_CASE("tracker: a clock that is set back holds no message") {
