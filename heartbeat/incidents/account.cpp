@@ -28,6 +28,18 @@ void add_failovers(std::vector<NodeFault>& faults, const std::vector<Downtime>& 
     }
 }
 
+/// The node has stopped within one interval of its last sign of life, at best when the gap began.
+Wall stop_time(const Absence& away, Wall gap_begin) {
+    return std::clamp(gap_begin, away.last.since, away.last.since + sign_of_life_interval);
+}
+
+/// "n2 and n3 were off, and later n4".
+std::string off_text(const std::vector<std::string>& first, const std::vector<std::string>& later) {
+    if (first.empty()) return later.empty() ? "" : "later " + off_text(later, {});
+    return listing(first) + (first.size() == 1 ? " was off" : " were off") +
+           (later.empty() ? "" : ", and later " + listing(later));
+}
+
 }  // namespace
 
 Account::Account(const VmHistory& history, Wall now) : now_(now) {
@@ -42,6 +54,11 @@ Account::Account(const VmHistory& history, Wall now) : now_(now) {
             if (const auto away = absence(node, gap.noted, gap.end))
                 gap.begin = std::max(gap.begin, away->first.since);
         }
+    }
+    std::map<std::string, const Event*> previous;
+    for (Event& verdict : verdicts_) {
+        const Event* last = std::exchange(previous[verdict.peer], &verdict);
+        if (last != nullptr && last->to == word(Verdict::unknown)) date_in_gap(verdict, last->time);
     }
     for (auto& [vm, states] : states_) {
         for (std::size_t i = 1; i < states.size(); ++i)
@@ -148,8 +165,7 @@ void Account::date_in_gap(VmMark& down, Wall earliest, Wall latest) const {
     if (const auto host = absence(place_at(down.vm, down.since), gap->noted, gap->end)) {
         if (host->first.state == "isolated") down.state = "quorum";
         if (host->last.state == "left") down.state = "move";
-        if (host->last.state != "isolated")
-            since = std::clamp(since, host->last.since, host->last.since + sign_of_life_interval);
+        if (host->last.state != "isolated") since = stop_time(*host, since);
         // The others may have missed the host before they lost the quorum.
         for (const Event& verdict : verdicts_) {
             const bool is_missed = verdict.peer == host->last.subject && severity(verdict.to) > 0;
@@ -162,6 +178,15 @@ void Account::date_in_gap(VmMark& down, Wall earliest, Wall latest) const {
         if (first != seen->second.end() && *first < latest) since = *first;
     }
     down.since = std::max(earliest, std::min(since, latest));
+}
+
+/// A coordinator that has booted in a gap misses a node only later, but it has been out since then.
+void Account::date_in_gap(Event& verdict, Wall unknown_since) const {
+    const Gap* gap = gap_at(unknown_since - Duration(1));
+    if (gap == nullptr || severity(verdict.to) < severity(word(Verdict::suspect))) return;
+    const auto away = absence(verdict.peer, gap->noted, gap->end);
+    if (!fault_of(*gap) || (away && away->last.state == "left")) return;
+    verdict.time = std::min(verdict.time, away ? stop_time(*away, gap->begin) : gap->begin);
 }
 
 std::vector<Downtime> Account::downtimes() const {
@@ -186,24 +211,29 @@ std::vector<Downtime> Account::downtimes() const {
 
 /// Nothing if the quorum has ended because a node left in good order.
 std::optional<NodeFault> Account::fault_of(const Gap& gap) const {
-    std::vector<std::string> off;
+    std::vector<Silence> off;
+    std::vector<std::string> first, later;
     for (const std::string& node : gap.members) {
         const auto away = absence(node, gap.noted, gap.end);
         if (!away) continue;
         if (away->first.state == "left" && gap.begin - away->first.since < sign_of_life_interval)
             return std::nullopt;
-        if (away->first.state == "off") off.push_back(node);
+        if (away->last.state != "off") continue;
+        (away->first.state == "off" ? first : later).push_back(node);
+        off.push_back({.peer = node,
+                       .begin = stop_time(*away, gap.begin),
+                       .end = away->end,
+                       .was_off = true});
     }
-    const bool is_all = !off.empty() && off.size() == gap.members.size();
-    std::string reason = listing(off) + (off.size() == 1 ? " was off" : " were off");
-    if (is_all) reason = "all nodes lost power or were reset";
-    return NodeFault{.verdict = std::string(word(off.empty() ? Verdict::isolated : Verdict::lost)),
-                     .latest = is_all ? "down" : "without a quorum",
-                     .reason = off.empty() ? "" : reason,
-                     .begin = gap.begin,
-                     .end = gap.end,
-                     .part = "the cluster",
-                     .nodes_off = off};
+    const bool is_all = !first.empty() && first.size() == gap.members.size();
+    return NodeFault{
+        .verdict = std::string(word(first.empty() ? Verdict::isolated : Verdict::lost)),
+        .latest = is_all ? "down" : "without a quorum",
+        .reason = is_all ? "all nodes lost power or were reset" : off_text(first, later),
+        .begin = gap.begin,
+        .end = gap.end,
+        .part = "the cluster",
+        .nodes_off = off};
 }
 
 std::vector<Incident> Account::incidents(const std::vector<Event>& own, Wall since) const {

@@ -51,6 +51,7 @@ class Account {
     void take_verdict(const HistoryNote& note);
     void take_state(const VmMark& mark);
     void date_in_gap(VmMark& down, Wall earliest, Wall latest) const;
+    void date_in_gap(Event& verdict, Wall unknown_since) const;
     const Gap* gap_at(Wall time) const;
     std::string place_at(std::uint64_t vm, Wall time) const;
     std::optional<NodeFault> fault_of(const Gap& gap) const;

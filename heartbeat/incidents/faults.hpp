@@ -3,6 +3,7 @@
 
 #include "heartbeat/base/time.hpp"
 #include "heartbeat/incidents/event.hpp"
+#include "heartbeat/incidents/silence.hpp"
 
 #include <chrono>
 #include <cstddef>
@@ -37,7 +38,7 @@ struct NodeFault {
     /// If not empty, this has failed and not the node: a part of the network, which is `degraded`,
     /// or the cluster. `latest` is then its state in words, and `node` may be empty.
     std::string part{};
-    std::vector<std::string> nodes_off{};  ///< while the cluster had no quorum
+    std::vector<Silence> nodes_off{};  ///< while the cluster had no quorum
 
     bool is_of_network() const { return !part.empty() && verdict == "degraded"; }
     bool is_of_cluster() const { return !part.empty() && !is_of_network(); }

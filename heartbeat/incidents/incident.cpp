@@ -2,6 +2,7 @@
 
 #include "heartbeat/core/detector/verdict.hpp"
 
+#include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
@@ -31,7 +32,7 @@ void add_once(std::vector<std::string>& names, const std::string& name) {
 /// Pre: no earlier fault is added after a later one.
 void add_fault(Incident& incident, const NodeFault& fault) {
     if (!fault.node.empty()) add_once(incident.nodes, fault.node);
-    for (const std::string& node : fault.nodes_off) add_once(incident.nodes, node);
+    for (const Silence& off : fault.nodes_off) add_once(incident.nodes, off.peer);
     if (severity(fault.verdict) > severity(incident.worst)) incident.worst = fault.verdict;
     if (incident.end) incident.end = fault.end ? std::max(incident.end, fault.end) : std::nullopt;
     incident.faults.push_back(fault);
@@ -109,6 +110,24 @@ std::set<std::string> chained_ids(const std::vector<Event>& events, const std::s
         end = episode.end.value_or(episode.begin);
     }
     return ids;
+}
+
+std::optional<Wall> time_in(const std::string& id) {
+    if (id.size() != 15 || id[8] != '-') return std::nullopt;
+    return parse_wall(fmt::format("{}-{}-{}T{}:{}:{}Z", id.substr(0, 4), id.substr(4, 2),
+                                  id.substr(6, 2), id.substr(9, 2), id.substr(11, 2),
+                                  id.substr(13)));
+}
+
+/// The one that began closest to that time, within a minute; or else the newest that went on then.
+std::optional<Incident> incident_at(const std::vector<Incident>& all, Wall time) {
+    const auto distance = [&](const Incident& one) { return std::chrono::abs(one.begin - time); };
+    const auto closest = std::ranges::min_element(all, {}, distance);
+    if (closest != all.end() && distance(*closest) < same_within) return *closest;
+    const auto around = std::find_if(all.rbegin(), all.rend(), [&](const Incident& one) {
+        return one.begin <= time && time <= one.end.value_or(time);
+    });
+    return around == all.rend() ? std::nullopt : std::optional(*around);
 }
 
 /// An incident that may still explain a downtime. Downtimes come in the order of their beginnings.
@@ -247,8 +266,9 @@ std::optional<Incident> find_incident(const std::vector<Incident>& all,
         if (worst == nullptr || severity(incident.worst) > severity(worst->worst))
             worst = &incident;
     }
-    if (worst == nullptr) return std::nullopt;
-    return *worst;
+    if (worst != nullptr) return *worst;
+    const std::optional<Wall> time = time_in(id);
+    return time ? incident_at(all, *time) : std::nullopt;
 }
 
 std::string id_of(const Incident& incident) {

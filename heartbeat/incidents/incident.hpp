@@ -33,8 +33,9 @@ std::vector<Incident> incidents_of(std::vector<NodeFault> faults,
                                    const std::vector<Downtime>& downtimes,
                                    const std::vector<Event>& events);
 
-/// One of `all`; the newest if `id` is empty. Release 0.3 named an incident after late heartbeats
-/// up to a minute before it; such an id finds the worst incident that followed them.
+/// One of `all`; the newest if `id` is empty. An incident's begin moves when nodes return with
+/// their notes, so an id also finds the incident of its time. Release 0.3 named an incident after
+/// late heartbeats before it; such an id finds the worst incident that followed them.
 std::optional<Incident> find_incident(const std::vector<Incident>& all,
                                       const std::vector<Event>& events, const std::string& id);
 

@@ -15,15 +15,15 @@ namespace {
 constexpr std::size_t closest_max = 5;
 
 std::vector<Availability> availability(const Past& past, const std::vector<Event>& events) {
-    std::map<std::pair<std::string, std::string>, std::pair<Availability, Duration>> all;
+    std::map<std::pair<std::string, std::string>, Availability> all;
     for (const Event& event : events) {
         if (event.kind == word(Transition::Kind::path))
-            all[{event.peer, event.path}].first = {.peer = event.peer, .path = event.path};
+            all[{event.peer, event.path}] = {.peer = event.peer, .path = event.path};
     }
     for (const Silence& silence : silences_of(events)) {
-        auto& [known, silent] = all[{silence.peer, silence.path}];
+        Availability& known = all[{silence.peer, silence.path}];
         const Duration length = silence.length(past.end);
-        silent += length;
+        known.silent += length;
         known.silences += 1;
         known.longest = std::max(known.longest, length);
     }
@@ -31,9 +31,9 @@ std::vector<Availability> availability(const Past& past, const std::vector<Event
     const std::chrono::duration<double> period = past.end - past.begin;
     for (auto& [which, entry] : all) {
         if (period.count() > 0)
-            entry.first.share =
-                std::clamp(1 - std::chrono::duration<double>(entry.second) / period, 0.0, 1.0);
-        sorted.push_back(std::move(entry.first));
+            entry.share =
+                std::clamp(1 - std::chrono::duration<double>(entry.silent) / period, 0.0, 1.0);
+        sorted.push_back(std::move(entry));
     }
     return sorted;
 }
@@ -64,17 +64,24 @@ std::vector<Unfenceable> unfenceable(const Past& past, const std::vector<Event>&
     return gaps;
 }
 
-/// A node announces that it leaves before it falls silent, so the last earlier verdict counts too.
-void add_outcome(Silence& silence, const std::vector<Event>& events) {
-    for (const Event& event : events) {
-        if (silence.end && event.time >= *silence.end) break;
-        if (event.kind != word(Transition::Kind::verdict) || event.peer != silence.peer) continue;
-        const bool is_fenced = event.to == word(Verdict::fenced);
-        const bool has_left = event.to == word(Verdict::left);
-        if (event.time > silence.begin && !is_fenced && !has_left) continue;
-        silence.was_fenced = is_fenced;
-        silence.has_left = has_left;
+/// The coordinator's verdicts date an outage better than the node's own notes do.
+void add_outages(const Incident& incident, std::vector<Silence>& all) {
+    std::vector<Silence> judged;
+    for (const NodeFault& fault : incident.faults) {
+        if (fault.part.empty() && fault.latest != "rejoined" &&
+            severity(fault.verdict) >= severity(word(Verdict::suspect)))
+            judged.push_back({fault.node, "", fault.begin, fault.end, fault.is_fenced});
     }
+    for (const NodeFault& fault : incident.faults) {
+        for (const Silence& off : fault.nodes_off) {
+            const auto same = std::ranges::find_if(judged, [&](const Silence& one) {
+                return one.peer == off.peer && one.begin < off.end.value_or(Wall::max()) &&
+                       off.begin < one.end.value_or(Wall::max());
+            });
+            (same == judged.end() ? judged.emplace_back(off) : *same).was_off = true;
+        }
+    }
+    all.insert(all.end(), judged.begin(), judged.end());
 }
 
 }  // namespace
@@ -94,15 +101,18 @@ Past look_back(const std::vector<Event>& all, Wall now, Wall since) {
                  [](const Event& event) {
                      return event.kind == word(Transition::Kind::would_have_failed_over);
                  });
-    past.closest = whole_silences_of(events);
-    std::stable_sort(
-        past.closest.begin(), past.closest.end(),
-        [&](const Silence& a, const Silence& b) { return a.length(now) > b.length(now); });
-    if (past.closest.size() > closest_max) past.closest.resize(closest_max);
-    for (Silence& silence : past.closest) add_outcome(silence, all);
     past.paths = availability(past, events);
     past.gaps = unfenceable(past, events);
     return past;
+}
+
+std::vector<Silence> longest_outages(const std::vector<Incident>& incidents, Wall now, Wall since) {
+    std::vector<Silence> all;
+    for (const Incident& incident : incidents) add_outages(incident, all);
+    std::erase_if(all, [&](const Silence& one) { return one.end && *one.end < since; });
+    std::ranges::stable_sort(all, {}, [&](const Silence& one) { return -one.length(now); });
+    if (all.size() > closest_max) all.resize(closest_max);
+    return all;
 }
 
 }  // namespace inquest::incidents

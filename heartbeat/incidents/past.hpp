@@ -19,6 +19,7 @@ struct Availability {
     double share = 1;  ///< 0..1
     std::size_t silences = 0;
     Duration longest{};
+    Duration silent{};  ///< in all
 };
 
 /// No device could have switched the node off.
@@ -33,7 +34,7 @@ struct Past {
     Wall end{};
     std::vector<Incident> incidents;  ///< for the caller to add
     std::vector<Event> failovers;     ///< that an armed cluster would have begun
-    std::vector<Silence> closest;     ///< on no path at all: the longest first, five at most
+    std::vector<Silence> closest;     ///< see longest_outages(); for the caller to add
     std::vector<Availability> paths;
     std::vector<Unfenceable> gaps;
     std::vector<Wall> rejoined;       ///< this node has missed the time before each
@@ -43,10 +44,16 @@ struct Past {
     std::vector<Wall> unmeasured{};             ///< all nodes have missed the time before each
     std::optional<Wall> away_since{};           ///< this node is cut off now; for the caller to add
     std::vector<std::string> without_device{};  ///< nodes, as of now; for the caller to add
+    bool is_armed = true;                       ///< as of now; for the caller to add
 };
 
 /// `all` events of one node, oldest first, up to `now`. The period begins with the first of them,
 /// or at `since` if that is later.
 Past look_back(const std::vector<Event>& all, Wall now, Wall since = {});
+
+/// The outages of nodes in these incidents that last beyond `since`: the longest first, five at
+/// most.
+std::vector<Silence> longest_outages(const std::vector<Incident>& incidents, Wall now,
+                                     Wall since = {});
 
 }  // namespace inquest::incidents

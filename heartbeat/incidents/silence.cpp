@@ -25,11 +25,6 @@ Duration silent_for(const Event& event) {
                                                  std::chrono::years(12));
 }
 
-void by_begin(std::vector<Silence>& all) {
-    std::stable_sort(all.begin(), all.end(),
-                     [](const Silence& a, const Silence& b) { return a.begin < b.begin; });
-}
-
 /// An invited node is silent until it joins, and has no verdict. That wait is no silence.
 class SilenceReader {
  public:
@@ -40,22 +35,28 @@ class SilenceReader {
     }
 
     std::vector<Silence> all() && {
-        by_begin(all_);
+        std::ranges::stable_sort(all_, {}, &Silence::begin);
         return std::move(all_);
     }
 
  private:
     void begin(const std::string& peer, const std::string& path, Wall time) {
-        if (open_.try_emplace({peer, path}, all_.size()).second)
-            all_.push_back({peer, path, time, {}});
+        const auto known = open_.find({peer, path});
+        if (known != open_.end() && time < all_[known->second].end.value_or(Wall::max()))
+            return all_[known->second].end.reset();
+        open_[{peer, path}] = all_.size();
+        all_.push_back({peer, path, time, {}});
     }
 
     void take_path(const Event& event) {
         if (event.to == word(PathState::frozen)) return;
         if (event.to != word(PathState::silent)) {
             awaited_[event.peer].erase(event.path);
-            if (auto known = open_.extract({event.peer, event.path}))
-                all_[known.mapped()].end = event.time;
+            const auto known = open_.find({event.peer, event.path});
+            if (known == open_.end()) return;
+            all_[known->second].end = all_[known->second].end.value_or(event.time);
+            // A path that was blind for a while may turn out to have been silent all along.
+            if (event.to != word(PathState::blind)) open_.erase(known);
         } else if (event.from == word(PathState::blind) && !judged_.contains(event.peer)) {
             awaited_[event.peer].try_emplace(event.path, event.time - silent_for(event));
         } else {
@@ -84,34 +85,6 @@ std::vector<Silence> silences_of(const std::vector<Event>& events) {
     SilenceReader reader;
     for (const Event& event : events) reader.take(event);
     return std::move(reader).all();
-}
-
-std::vector<Silence> whole_silences_of(const std::vector<Event>& events) {
-    std::map<std::string, std::set<std::string>> paths;
-    for (const Event& event : events) {
-        if (is_path(event)) paths[event.peer].insert(event.path);
-    }
-    std::map<std::string, std::vector<Silence>> silences;
-    for (Silence& silence : silences_of(events))
-        silences[silence.peer].push_back(std::move(silence));
-
-    std::vector<Silence> whole;
-    for (const auto& [peer, parts] : silences) {
-        // Whatever lies in a silence of each path: it can only begin where one of them does.
-        constexpr auto lasting = Wall::max();
-        std::multiset<Wall> ends;  // of the silences that cover `begin`
-        for (auto part = parts.begin(); part != parts.end();) {
-            const Wall begin = part->begin;
-            for (; part != parts.end() && part->begin == begin; ++part)
-                ends.insert(part->end.value_or(lasting));
-            ends.erase(ends.begin(), ends.upper_bound(begin));
-            if (ends.size() != paths[peer].size()) continue;
-            whole.push_back({peer, "", begin, {}});
-            if (*ends.begin() != lasting) whole.back().end = *ends.begin();
-        }
-    }
-    by_begin(whole);
-    return whole;
 }
 
 }  // namespace inquest::incidents

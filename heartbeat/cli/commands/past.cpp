@@ -168,10 +168,9 @@ wire::Exit run_incident_show(const Command& command) {
     const Screen screen = screen_here();
     const auto guarded = ask_or_empty<api::Vms>(command);
     if (!command.json) print(incident_head(screen, incident, guarded, wall_now()));
+    if (!command.json && found->is_partly_missed) print(missed_text(screen));
     for (std::size_t i = 0; i < incident.events; ++i)
         print_event(command, screen, guarded, found->kept.texts[incident.first + i]);
-    if (!command.json && found->is_partly_missed)
-        print("\nThis node was away from the cluster meanwhile, and lists only its own events.\n");
     return wire::Exit::healthy;
 }
 
@@ -229,6 +228,8 @@ wire::Exit run_report(const Command& command) {
     const incidents::VmHistory history = shared_history(command);
     const incidents::Account account(history, now);
     past.incidents = account.incidents(all->events, since);
+    past.closest = incidents::longest_outages(past.incidents, now, since);
+    past.is_armed = guarded->armed;
     past.away_since = away_since(account, *all, now, now);
     if (const auto origin = history.begin_time(now); origin && *origin <= now) {
         past.shared_since = std::max(*origin, since);

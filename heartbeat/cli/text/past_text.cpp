@@ -15,12 +15,10 @@ namespace {
 using incidents::Past;
 using incidents::Silence;
 
-/// "99.98 %", never rounded up to a hundred.
-std::string percent(double share, int decimals = 2) {
-    const double steps = std::pow(10.0, decimals);
+/// "99.998 %", never rounded up to a hundred.
+std::string percent(double share) {
     char text[16];
-    std::snprintf(text, sizeof text, "%.*f %%", decimals,
-                  std::floor(share * (100 * steps)) / steps);
+    std::snprintf(text, sizeof text, "%.3f %%", std::floor(share * 100'000) / 1000);
     return text;
 }
 
@@ -32,7 +30,7 @@ std::string count(std::size_t number, const char* one, const char* many) {
 std::string distance(const Silence& silence, const Past& past, std::optional<Duration> limit) {
     const Duration length = silence.length(past.end);
     if (silence.was_fenced) return "it was fenced";
-    if (silence.has_left) return "it left cleanly";
+    if (silence.was_off) return "it was off, and the cluster had no quorum";
     if (!limit) return "";
     return length < *limit ? format_duration(*limit - length) + " short of a failover"
                            : "long enough for a failover";
@@ -40,9 +38,9 @@ std::string distance(const Silence& silence, const Past& past, std::optional<Dur
 
 std::string failovers_text(const Screen& screen, const Past& past) {
     if (past.failovers.empty())
-        return paint(screen, Tone::good,
-                     "While disarmed, the cluster never would have failed over.") +
-               "\n";
+        return past.is_armed ? ""
+                             : "The cluster is not armed. This node saw no failover withheld for "
+                               "that reason.\n\n";
     std::string text = paint(screen, Tone::warning,
                              "An armed cluster would have failed over: " +
                                  count(past.failovers.size(), "time.", "times.")) +
@@ -50,35 +48,36 @@ std::string failovers_text(const Screen& screen, const Past& past) {
     for (const incidents::Event& event : past.failovers)
         text += paragraph("  " + wall_phrase(event.time) + "  ",
                           clean(event.peer + ": " + event.reason), screen.width);
-    return text + "  Check whether each node had really failed: see `inquest incident list`.\n";
+    return text + "  Check whether each node had really failed: see `inquest incident list`.\n\n";
 }
 
 std::string closest_text(const Screen& screen, const Past& past, std::optional<Duration> limit) {
-    if (past.closest.empty()) return "No node was ever silent on all paths at once.\n";
-    Column when{"when", {}}, who{"node", {}}, length{"silent for", {}}, far{"", {}};
+    if (past.closest.empty()) return "No outage of a node is recorded.\n";
+    Column when{"  from", {}}, who{"node", {}}, length{"out for", {}}, far{"", {}};
     for (const Silence& silence : past.closest) {
         when.cells.push_back("  " + wall_phrase(silence.begin));
         who.cells.push_back(clean(silence.peer));
-        length.cells.push_back(format_duration(silence.length(past.end)));
+        length.cells.push_back(format_duration(silence.length(past.end)) +
+                               (silence.end ? "" : " so far"));
         far.cells.push_back(distance(silence, past, limit));
     }
-    when.title = "  when";
-    return "The longest silences on all paths at once:\n" + table(screen, {when, who, length, far});
+    return "The longest outages of nodes:\n" + table(screen, {when, who, length, far});
 }
 
 std::string paths_text(const Screen& screen, const Past& past) {
-    Column peers{"  node", {}}, paths{"path", {}}, shares{"heard", {}}, silences{"silences", {}},
+    Column peers{"  node", {}}, paths{"path", {}}, silences{"silences", {}}, total{"in all", {}},
         longest{"longest", {}};
     for (const incidents::Availability& one : past.paths) {
+        if (one.silences == 0) continue;
         peers.cells.push_back("  " + clean(one.peer));
         paths.cells.push_back(clean(one.path));
-        shares.cells.push_back(
-            paint(screen, one.share < 0.999 ? Tone::warning : Tone::good, percent(one.share)));
         silences.cells.push_back(std::to_string(one.silences));
-        longest.cells.push_back(one.silences == 0 ? "-" : format_duration(one.longest));
+        total.cells.push_back(format_duration(one.silent));
+        longest.cells.push_back(format_duration(one.longest));
     }
-    if (past.paths.empty()) return "No path has changed its state in this time.\n";
-    return "Paths that changed state:\n" + table(screen, {peers, paths, shares, silences, longest});
+    if (peers.cells.empty()) return "This node saw no path fall silent.\n";
+    return "Paths that this node saw silent:\n" +
+           table(screen, {peers, paths, silences, total, longest});
 }
 
 std::string gaps_text(const Screen& screen, const Past& past) {
@@ -111,9 +110,9 @@ std::string availability_text(const Screen& screen, const Past& past) {
         if (one.wanted == Duration::zero())
             shares.cells.emplace_back("stopped");
         else if (is_whole)
-            shares.cells.push_back(percent(one.share, 3));
+            shares.cells.push_back(percent(one.share));
         else
-            shares.cells.push_back(losses.empty() ? "unknown" : "at most " + percent(one.share, 3));
+            shares.cells.push_back(losses.empty() ? "unknown" : "at most " + percent(one.share));
         if (losses.empty())
             down.cells.emplace_back(is_whole || one.wanted == Duration::zero() ? "-" : "unknown");
         else
@@ -154,6 +153,15 @@ std::string away_text(const Screen& screen, std::optional<Wall> since) {
                      screen.width);
 }
 
+std::string missed_text(const Screen& screen) {
+    return paragraph("",
+                     "This node was away meanwhile, and lists only its own events. What the others "
+                     "agreed without it is dated when it learnt of it, on its return. A node that "
+                     "stayed has the true times.",
+                     screen.width) +
+           "\n";
+}
+
 std::string incident_head(const Screen& screen, const incidents::Incident& incident,
                           const api::Vms& guarded, Wall now) {
     const std::string head = id_of(incident) + "  " + clean(headline(incident)) + "\n\n";
@@ -189,9 +197,9 @@ std::string report_text(const Screen& screen, const Past& past, std::optional<Du
            format_duration(past.end - past.begin) + ": " +
            count(past.incidents.size(), "incident.", "incidents.") + "\n" +
            away_text(screen, past.away_since) + "\n" + availability_text(screen, past) +
-           "The rest is what this node saw itself.\n\n" + failovers_text(screen, past) + "\n" +
-           closest_text(screen, past, limit) + "\n" + paths_text(screen, past) + "\n" +
-           gaps_text(screen, past);
+           closest_text(screen, past, limit) +
+           "\nThe rest is only what this node saw itself, while it ran.\n\n" +
+           failovers_text(screen, past) + paths_text(screen, past) + "\n" + gaps_text(screen, past);
 }
 
 std::string report_json(const Past& past, std::optional<Duration> limit) {

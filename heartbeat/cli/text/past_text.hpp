@@ -16,6 +16,9 @@ std::string incidents_text(const Screen& screen, const std::vector<incidents::In
 /// Empty unless this node is cut off from the cluster's history.
 std::string away_text(const Screen& screen, std::optional<Wall> since);
 
+/// Stands above the events of an incident in which this node was away.
+std::string missed_text(const Screen& screen);
+
 /// Its headline, and a row for each downtime.
 std::string incident_head(const Screen& screen, const incidents::Incident& incident,
                           const api::Vms& guarded, Wall now);

@@ -9,7 +9,7 @@ from collections.abc import Iterator
 import power
 import wires
 from bmc import Bmc
-from check import eventually, expect, expect_one_error, needs, status
+from check import events, eventually, expect, expect_one_error, needs, status
 from console import tokens_on
 from lab_steps.notify import received, start_inbox, start_notifier
 from lab_steps.setup import ON_SW_A, PASSWORD, Answers, at_terminal, inviting, login
@@ -62,7 +62,9 @@ def node_file(lab: Lab, node: str) -> str:
 
 def expect_no_restart(lab: Lab) -> None:
     report = lab.must("n1", "inquest", "report").out
-    expect("left cleanly" not in report and "long enough" not in report, report)
+    expect("long enough" not in report, report)
+    verdicts = [one for one in events(lab, "n1") if one["event"] == "verdict"]
+    expect(all(one["to"] != "left" for one in verdicts), f"no daemon has restarted: {verdicts}")
 
 
 def add_a_fourth(lab: Lab, bmcs: dict[str, Bmc]) -> None:

@@ -1,6 +1,7 @@
 // What all nodes tell of a bad night, from the cluster's history.
 #include "heartbeat/incidents/account.hpp"
 
+#include "heartbeat/incidents/past.hpp"
 #include "heartbeat/incidents/vm_availability.hpp"
 
 #include <doctest/doctest.h>
@@ -67,6 +68,16 @@ struct Night {
         Texts all;
         for (const Incident& one : Account(fetched, zero + 1h).incidents(own))
             all.push_back(headline(one));
+        return all;
+    }
+
+    /// "NODE FROM TO", in seconds.
+    Texts outages() const {
+        Texts all;
+        const Wall now = zero + 1h;
+        for (const Silence& one : longest_outages(Account(history, now).incidents({}), now))
+            all.push_back(one.peer + " " + std::to_string((one.begin - zero) / 1s) + " " +
+                          std::to_string((one.end.value_or(now) - zero) / 1s));
         return all;
     }
 
@@ -189,6 +200,41 @@ TEST_CASE("account: without a quorum a VM is down only from its last sign of lif
         night.survey(220s, {.follows_gap = true});
         CHECK(night.availability().down / 1s == 20);
     }
+}
+
+TEST_CASE("account: a node is out from its last sign of life to its return, also across a gap") {
+    Night night;
+    night.verdicts["n4"] = "alive";
+    night.survey(2s);
+    night.tell("n4", "present", 2s);
+    night.tell("n1", "isolated", 100s);
+    night.tell("n4", "isolated", 100s);
+    night.tell("n2", "off", 95s);
+    night.tell("n4", "off", 170s);
+    night.verdicts["n3"] = "unknown";
+    night.survey(240s, {.follows_gap = true});
+    for (const char* node : {"n1", "n2", "n4"}) night.tell(node, "present", 241s);
+    night.verdicts["n3"] = "lost";
+    night.survey(270s);
+    CHECK(night.outages() == Texts{"n3 100 3600", "n2 100 241", "n4 170 241"});
+
+    night.history.record_own({Kind::presence, "n3", "off", "", zero + 93s}, zero + 287s);
+    night.verdicts["n3"] = "alive";
+    night.survey(288s);
+    night.tell("n3", "present", 289s);
+    CHECK(night.outages() == Texts{"n3 100 288", "n2 100 241", "n4 170 241"});
+    CHECK(night.headlines() == Texts{"the cluster was without a quorum for up to 2m20s: n2 and n3 "
+                                     "were off, and later n4; n3 was lost for 3m08s"});
+}
+
+TEST_CASE("account: a node that misses the start after an orderly stop is lost only from then") {
+    Night night;
+    for (const auto& one : night.verdicts) night.tell(one.first, "left", 100s);
+    night.verdicts["n3"] = "unknown";
+    night.survey(900s, {.follows_gap = true});
+    night.verdicts["n3"] = "lost";
+    night.survey(930s);
+    CHECK(night.outages() == Texts{"n3 930 3600"});
 }
 
 TEST_CASE("account: after recover-quorum the downtime counts from the loss of the quorum") {

@@ -176,8 +176,22 @@ TEST_SUITE("incidents") {
         for (const char* id : {"20261220-000200", "20261220-000250", ""})
             CHECK(id_of(find_incident(own_incidents(events), events, id).value()) ==
                   "20261220-000250");
-        for (const char* id : {"20261220-000000", "20261220-000230"})
+        for (const char* id :
+             {"20261220-000000", "20261220-000130", "20261220-99", "yesterday-night"})
             CHECK_FALSE(find_incident(own_incidents(events), events, id).has_value());
+    }
+
+    TEST_CASE("an id finds its incident after the begin has moved") {
+        const auto all = own_incidents({verdict(100s, "n2", "lost"), verdict(400s, "n2", "alive"),
+                                        verdict(410s, "n3", "lost"), verdict(420s, "n3", "alive")});
+        const auto found = [&](const char* id) {
+            const auto one = find_incident(all, {}, id);
+            return one ? id_of(*one) : "";
+        };
+        CHECK(found("20261220-000139") == "20261220-000140");
+        CHECK(found("20261220-000500") == "20261220-000140");
+        CHECK(found("20261220-000639") == "20261220-000650");
+        CHECK(found("20261220-000900").empty());
     }
 
     TEST_CASE("a path that never came back is not blamed for later faults") {
@@ -268,9 +282,6 @@ TEST_SUITE("incidents") {
              fence(20s, "unfenceable"), fence(50s, "ready"),
              Event{.time = midnight + 60s, .peer = "n3", .kind = "would-have-failed-over"}},
             midnight + 100s);
-        REQUIRE(past.closest.size() == 1);
-        CHECK(past.closest[0].begin == midnight + 11s);
-        CHECK(past.closest[0].length(past.end) == 3s);
         REQUIRE(past.paths.size() == 2);
         CHECK(past.paths[1].path == "lan");
         CHECK(past.paths[1].share == doctest::Approx(0.9));
@@ -280,18 +291,28 @@ TEST_SUITE("incidents") {
         CHECK(past.failovers.size() == 1);
     }
 
-    TEST_CASE("the silence of a node that was fenced, or has left, is no near miss") {
-        const Past past = look_back(
-            {lan_a(0s, "n2", "silent"), verdict(9s, "n2", "fenced"), lan_a(28s, "n2", "fresh"),
-             verdict(29s, "n2", "alive"), verdict(39s, "n2", "left"), lan_a(40s, "n2", "silent"),
-             lan_a(50s, "n2", "fresh"), verdict(51s, "n2", "alive"), lan_a(60s, "n2", "silent"),
-             verdict(61s, "n3", "fenced"), lan_a(63s, "n2", "fresh")},
-            midnight + 100s);
-        REQUIRE(past.closest.size() == 3);
-        for (std::size_t i = 0; i < 3; ++i) {
-            CHECK(past.closest[i].was_fenced == (i == 0));
-            CHECK(past.closest[i].has_left == (i == 1));
-        }
+    TEST_CASE("a silence in which the path was blind for a moment counts once") {
+        Event again = lan_a(61s, "n2", "silent");
+        again.from = "blind";
+        again.facts = "silent_us=61000000";
+        const Past past = look_back({lan_a(0s, "n2", "silent"), verdict(1s, "n2", "suspect"),
+                                     lan_a(60s, "n2", "blind"), again, lan_a(70s, "n2", "fresh")},
+                                    midnight + 100s);
+        CHECK(past.paths.at(0).silences == 1);
+        CHECK(past.paths.at(0).silent == 70s);
+    }
+
+    TEST_CASE("a node that was fenced is no near miss, and one that has left has no outage") {
+        const auto all = own_incidents({verdict(0s, "n2", "lost"), verdict(9s, "n2", "fenced"),
+                                        verdict(29s, "n2", "alive"), verdict(39s, "n2", "left"),
+                                        verdict(51s, "n2", "alive"), verdict(60s, "n2", "suspect"),
+                                        verdict(63s, "n2", "alive")});
+        const auto outages = longest_outages(all, midnight + 100s);
+        REQUIRE(outages.size() == 2);
+        CHECK(outages[0].was_fenced);
+        CHECK_FALSE(outages[1].was_fenced);
+        CHECK(outages[1].length({}) == 3s);
+        CHECK(longest_outages(all, midnight + 100s, midnight + 30s).size() == 1);
     }
 
     TEST_CASE("an event is read from what inquestd tells, and nothing from anything else") {
@@ -359,7 +380,7 @@ TEST_CASE("incidents: among thousands, each has its own events and downtime") {
         REQUIRE(all[i].first == i / 2 * 6 + (is_loss ? 0 : 5));
         REQUIRE(all[i].events == (is_loss ? 5 : 1));
     }
-    CHECK(whole_silences_of(events).size() == hours);
+    CHECK(silences_of(events).size() == hours);
 }
 
 }  // namespace inquest::incidents::incidents_test
