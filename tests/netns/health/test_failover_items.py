@@ -85,6 +85,7 @@ def watch_countdown(lab: Lab) -> list[tuple[float, float]]:
         items = items_of(listed)
         if item := items.get("node-failed n3"):
             impact = r"vm1 is presumed down\. It starts by itself (in \d+ s|once n3 is fenced)\."
+            impact += r"( If the BMC of n3 does not answer, the start comes in \d+ s\.)?"
             expect(re.fullmatch(impact, item["impact"]), f"it counts down: {item}")
             now = datetime.fromisoformat(listed["time"]).timestamp()
             promises.append((now, now + item["wait_ms"] / 1000))
