@@ -157,7 +157,7 @@ def test_a_lost_quorum_is_told_with_its_halt_and_its_end(lab: Lab) -> None:
     finally:
         for mail in received(lab, "admin@example.org"):
             print(f"=== {mail['subject']}\n{mail['text']}")
-    show("health", "vm list", "incident list", "report")
+        show("health", "vm list", "incident list", "report")
 
 
 @needs(nodes=2, members="ledger", bound=600)
