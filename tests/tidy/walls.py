@@ -100,7 +100,7 @@ MAY_INCLUDE = {
     "ceph_rules": ["domain", "wire"],
     "domain": ["core_cluster"],
     "qemu": ["files"],
-    "vmguard_lanes": [],
+    "vmguard_lanes": ["files", "service"],
     "vmguard_writes": ["files", "storage"],
     "vmguard_libvirt": ["evidence", "files", "libvirt_xml", "qemu"],
     "libvirt_xml": ["vmguard_rules"],
