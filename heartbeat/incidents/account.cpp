@@ -43,12 +43,14 @@ std::string off_text(const std::vector<std::string>& first, const std::vector<st
 }  // namespace
 
 Account::Account(const VmHistory& history, Wall now) : now_(now) {
+    std::vector<const VmHistory::Record*> of_vms;
     for (const auto* one : history.counted(now)) {
         if (const auto note = note_in(one->second.mark))
             take_note(*note, one->second.written);
         else
-            take_state(one->second.mark);
+            of_vms.push_back(&one->second);
     }
+    for (const VmHistory::Record* one : of_vms) take_state(one->mark, one->written);
     for (Gap& gap : gaps_) {
         for (const std::string& node : gap.members) {
             if (const auto away = absence(node, gap.noted, gap.end))
@@ -67,8 +69,21 @@ Account::Account(const VmHistory& history, Wall now) : now_(now) {
     }
 }
 
-void Account::take_state(const VmMark& mark) {
+std::optional<Wall> Account::halt_of(std::uint64_t vm, Wall begin, Wall end) const {
+    const auto all = last_seen_.find(vm);
+    if (all == last_seen_.end()) return std::nullopt;
+    const auto first = all->second.lower_bound(begin);
+    return first != all->second.end() && *first < end ? std::optional(*first) : std::nullopt;
+}
+
+void Account::take_state(VmMark mark, Wall written) {
     std::vector<VmMark>& states = states_[mark.vm];
+    // A VM that its node halted in a gap may run again before the coordinator looks.
+    if (!states.empty() && states.back().state == "unknown" && mark.state == "running" &&
+        halt_of(mark.vm, states.back().since, written)) {
+        states.back().state = "node";
+        mark.since = written;
+    }
     if (!states.empty() && states.back().is_down() && mark.is_down() &&
         mark.since - states.back().since < same_downtime_within)
         states.pop_back();
@@ -173,10 +188,7 @@ void Account::date_in_gap(VmMark& down, Wall earliest, Wall latest) const {
                 since = std::min(since, verdict.time);
         }
     }
-    if (const auto seen = last_seen_.find(down.vm); seen != last_seen_.end()) {
-        const auto first = seen->second.lower_bound(gap->noted);
-        if (first != seen->second.end() && *first < latest) since = *first;
-    }
+    since = halt_of(down.vm, gap->noted, latest).value_or(since);
     down.since = std::max(earliest, std::min(since, latest));
 }
 

@@ -49,7 +49,8 @@ class Account {
 
     void take_note(const HistoryNote& note, Wall written);
     void take_verdict(const HistoryNote& note);
-    void take_state(const VmMark& mark);
+    void take_state(VmMark mark, Wall written);
+    std::optional<Wall> halt_of(std::uint64_t vm, Wall begin, Wall end) const;
     void date_in_gap(VmMark& down, Wall earliest, Wall latest) const;
     void date_in_gap(Event& verdict, Wall unknown_since) const;
     const Gap* gap_at(Wall time) const;

@@ -44,12 +44,21 @@ bool is_alike(const NodeFault& one, const NodeFault& other) {
            (is_degraded(one) ? one.dead_paths == other.dead_paths : one.latest == other.latest);
 }
 
+/// The clause of the cluster's outage names that node as off.
+bool is_told_with_cluster(const NodeFault& fault, const std::vector<NodeFault>& all) {
+    if (fault.verdict != word(Verdict::suspect) || !fault.end) return false;
+    return std::ranges::any_of(all, [&](const NodeFault& outage) {
+        return std::ranges::count(outage.nodes_off, fault.node, &Silence::peer) > 0 &&
+               outage.begin <= fault.begin && *fault.end < *outage.end + end_spread;
+    });
+}
+
 std::vector<Clause> by_time(const std::vector<NodeFault>& faults) {
     const bool has_only_blips = std::all_of(faults.begin(), faults.end(), is_blip);
     std::vector<Clause> all;
     std::size_t old = 0;  // so many clauses began too early for a fault that has ended
     for (const NodeFault& fault : faults) {
-        if (is_blip(fault) && !has_only_blips) continue;
+        if ((is_blip(fault) && !has_only_blips) || is_told_with_cluster(fault, faults)) continue;
         while (old < all.size() && fault.begin - all[old].fault.begin >= blip_max) ++old;
         const auto from = all.begin() + static_cast<std::ptrdiff_t>(fault.end ? old : 0);
         const auto same = std::find_if(from, all.end(), [&](const Clause& clause) {

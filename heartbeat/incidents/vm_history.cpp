@@ -147,6 +147,12 @@ void VmHistory::mark_gap(const VmSurvey& survey) {
         if (last->state == "running")
             append({vm, last->name, "unknown", std::max(last->since, *away)}, survey.time);
     }
+    // A coordinator that has booted may have lost the marks of its last seconds.
+    for (const VmMark& vm : survey.vms) {
+        const auto last = latest.find(vm.vm);
+        if (vm.is_wanted() && (last == latest.end() || !last->second->is_wanted()))
+            append({vm.vm, vm.name, "unknown", *away}, survey.time);
+    }
 }
 
 /// Returns the VMs that have been halted, or that run in another epoch.

@@ -13,7 +13,7 @@
 namespace inquest::notify {
 
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Problem, key, node, vm, is_failure, is_notable,
-                                                what, remedy, over, afterwards, needs_arming)
+                                                what, why, remedy, over, afterwards, needs_arming)
 
 namespace {
 

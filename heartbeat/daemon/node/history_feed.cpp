@@ -22,7 +22,7 @@ constexpr Duration followed_min = std::chrono::seconds(1);
 constexpr Duration verdict_delay = std::chrono::seconds(2);
 /// The paths of a node that boots or dies are blamed for a moment.
 constexpr Duration part_delay = std::chrono::seconds(3);
-/// A VM that its node has not reported for so long has stopped.
+/// A VM is noted as halted once it has not run for so long.
 constexpr Duration unseen_min = std::chrono::seconds(3);
 /// From this level on, every coordinator writes notes.
 constexpr inquest::Level notes_level = 5;
@@ -186,7 +186,7 @@ std::vector<HistoryNote> HistoryFeed::own_notes(const AgreementRunner& runner,
     for (const GuardedVm& vm : state.vms.list) {
         const auto age = runner.vm_view().since_seen(vm.uuid, clocks.now);
         if (!vm.owner || vm.owner->member != self_ || !age || *age < unseen_min ||
-            *age > 2 * unseen_min)
+            *age > 10 * unseen_min || !is_halted(state, vm, runner.vm_view(), clocks.now))
             continue;
         // The state tells one such note from the next.
         const Instant last = clocks.now - *age;

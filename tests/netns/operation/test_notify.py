@@ -157,6 +157,7 @@ def test_a_lost_quorum_is_told_with_its_halt_and_its_end(lab: Lab) -> None:
     finally:
         for mail in received(lab, "admin@example.org"):
             print(f"=== {mail['subject']}\n{mail['text']}")
+        print(lab.run("n2", "cat", "/run/inquest/vm-history").out)
         show("health", "vm list", "incident list", "report")
 
 

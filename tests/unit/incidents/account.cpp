@@ -152,6 +152,22 @@ TEST_CASE("account: a power cut of all nodes is one incident, with the whole dow
     CHECK(night.history.gap_ends({}, zero + 1h).empty());
 }
 
+TEST_CASE("account: a power cut counts for a VM whose start the coordinator had not saved") {
+    Night night;
+    night.web = {1, "web", "stopped", zero + 10s};
+    night.survey(10s);
+    const std::string saved = night.history.text();
+    night.run_web(95s, "n2");
+    const std::string of_others = night.history.text();
+    night.history = VmHistory();
+    night.history.merge(saved);
+    for (const auto& one : night.verdicts) night.tell(one.first, "off", 100s);
+    night.resume(160s);
+    night.run_web(170s, "n2");
+    night.history.merge(of_others);
+    CHECK(night.availability().down / 1s == 70);
+}
+
 TEST_CASE("account: a part that returns while all nodes are off has only a bound") {
     Night night;
     night.parts = {{Kind::part, "the switch of lan-b (sw-b)", "down", "", zero + 50s}};
@@ -193,6 +209,21 @@ TEST_CASE("account: without a quorum a VM is down only from its last sign of lif
         night.run_web(229s, "n2");
         CHECK(night.headlines() == Texts{"web was down for up to 34s; " + gap});
         CHECK(night.availability().causes.at("quorum").length / 1s == 34);
+    }
+    SUBCASE("it was halted, and runs in the same epoch before the first survey") {
+        night.survey(220s, {.follows_gap = true});
+        night.history.record_own({Kind::last_seen, "1", "7", "", zero + 195s}, zero + 221s);
+        CHECK(night.headlines() == Texts{"web was down for up to 25s; " + gap});
+        CHECK(night.availability().causes.at("quorum").length / 1s == 25);
+    }
+    SUBCASE("a node boots just after the quorum has returned") {
+        night.verdicts["n3"] = "unknown";
+        night.survey(220s, {.follows_gap = true});
+        night.verdicts["n3"] = "suspect";
+        night.survey(221s);
+        night.verdicts["n3"] = "alive";
+        night.survey(223s);
+        CHECK(night.headlines() == Texts{gap});
     }
     SUBCASE("it has started again before the first survey") {
         night.place.detail = "2";

@@ -27,6 +27,7 @@ Problem no_quorum(const std::string& node) {
             .is_failure = true,
             .grace = 15s,
             .what = node + " has no quorum",
+            .why = "1 of 3 votes",
             .over = node + " has a quorum again"};
 }
 
@@ -257,6 +258,7 @@ TEST_CASE("tracker: a node that crashes without a quorum ends that outage by its
     const Tracked told = cluster.trackers["n1"].due("mail", cluster.now + 1min).value().ended.at(0);
     CHECK(told.begin == begin);
     CHECK(told.problem.what == "n1 has no quorum");
+    CHECK(told.problem.why == "1 of 3 votes");
     CHECK(told.problem.over == "n1 has a quorum again; n1 booted after a crash or a power cut");
 }
 
