@@ -32,9 +32,12 @@ Guard::Guard(boost::asio::io_context& io, const Settings& settings, const Driver
       store_(settings.run),
       saving_(settings.run, "could not save its state", GuestStep::tried_once),
       screenshots_(settings.run, "could not take a screenshot", GuestStep::tried_once),
+      disk_records_(settings.run, "cannot record a guest's open disks", GuestStep::retried),
+      evictions_(settings.run, "could not evict the Ceph client of an ended guest",
+                 GuestStep::self_healing),
       lanes_(io),
-      writes_(settings.run, lanes_, log_),
-      rbd_clients_(state_ / "rbd-clients", lanes_, saving_, log_),
+      writes_(settings.run, lanes_, disk_records_, log_),
+      rbd_clients_(state_ / "rbd-clients", lanes_, saving_, evictions_, log_),
       reconciler_(format, store_.found(), std::chrono::seconds(settings.shutdown_seconds),
                   read_definitions(state_, log_), writes_.recorded_vms()),
       disk_reads_(io, lanes_, format, reconciler_),
@@ -185,8 +188,8 @@ void Guard::act() {
         looked_at_ = now;
         hypervisor_->look();
     }
-    saving_.expire(now);
-    screenshots_.expire(now);
+    for (GuestStep* step : {&saving_, &screenshots_, &disk_records_, &evictions_})
+        step->expire(now);
     test_peers();
     carry_out(reconciler_.step(read_clocks()));
     mark_idle();

@@ -93,6 +93,8 @@ class Guard {
     RecordStore store_;
     GuestStep saving_;
     GuestStep screenshots_;
+    GuestStep disk_records_;
+    GuestStep evictions_;
     StorageLanes lanes_;
     WriteWatch writes_;
     RbdClients rbd_clients_;

@@ -60,7 +60,8 @@ ClientsByLogin ended_clients(std::vector<ceph::ClientRecord> records,
 }
 
 struct Eviction {
-    std::vector<std::string> lines;  ///< for the journal
+    std::vector<std::string> lines;                      ///< for the journal
+    std::map<std::string, std::optional<Error>> errors;  ///< by the image's name
     bool is_silent = false;
 };
 
@@ -70,6 +71,8 @@ Eviction evict_clients(const ClientsByLogin& all, Duration patience) {
         const auto evicted = ceph::evict(clients, login, patience);
         result.is_silent = !evicted && evicted.error().is_silence;
         for (const auto& [image, watch] : clients) {
+            result.errors[image.name] =
+                evicted ? std::nullopt : std::optional(Error{evicted.error().why});
             if (!evicted)
                 result.lines.push_back(fmt::format("image={} watch=unchecked why=\"{}\"",
                                                    image.name, evicted.error().why));
@@ -94,10 +97,12 @@ Duration ClientBackoff::after_doubt() {
     return std::exchange(doubt_, std::min(2 * doubt_, learning_pause_max));
 }
 
-RbdClients::RbdClients(std::filesystem::path file, StorageLanes& lanes, GuestStep& saving, Log log)
+RbdClients::RbdClients(std::filesystem::path file, StorageLanes& lanes, GuestStep& saving,
+                       GuestStep& evicting, Log log)
     : file_(std::move(file)),
       lanes_(lanes),
       saving_(saving),
+      evicting_(evicting),
       log_(std::move(log)),
       recorded_(ceph::parse_client_records(files::read_private(file_).value_or(""))),
       inherited_(recorded_) {}
@@ -172,6 +177,7 @@ void RbdClients::evict(const VmUuid& uuid, const Process& process) {
         const Eviction eviction =
             writes::is_living(pid) ? Eviction{} : evict_clients(clients, client_patience);
         return [this, uuid, eviction] {
+            for (const auto& [image, error] : eviction.errors) evicting_.record(image, error);
             for (const std::string& line : eviction.lines)
                 log_(fmt::format("vm={} {}", journal_name(uuid), line));
         };
@@ -189,6 +195,7 @@ void RbdClients::evict_inherited(const std::vector<Examined>& vms, const Hypervi
             });
             return [this, eviction] {
                 is_evicting_inherited_ = false;
+                for (const auto& [image, error] : eviction.errors) evicting_.record(image, error);
                 if (eviction.is_silent) return;
                 for (const std::string& line : eviction.lines) log_(line);
                 inherited_.clear();

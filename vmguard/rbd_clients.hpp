@@ -38,7 +38,8 @@ class RbdClients {
  public:
     using Log = std::function<void(const std::string&)>;
 
-    RbdClients(std::filesystem::path file, StorageLanes& lanes, GuestStep& saving, Log log);
+    RbdClients(std::filesystem::path file, StorageLanes& lanes, GuestStep& saving,
+               GuestStep& evicting, Log log);
 
     /// Call it for each listing, before learn().
     void evict_ended(const Listing& listing);
@@ -76,6 +77,7 @@ class RbdClients {
     std::filesystem::path file_;
     StorageLanes& lanes_;
     GuestStep& saving_;
+    GuestStep& evicting_;
     Log log_;
     std::map<VmUuid, Process> processes_;
     std::vector<ceph::ClientRecord> recorded_;  ///< as in the file

@@ -52,10 +52,12 @@ void WriteWatch::Records::remove(const std::string& vm) const {
     disks.remove(vm);
 }
 
-WriteWatch::WriteWatch(const std::filesystem::path& run, StorageLanes& lanes, Log log)
+WriteWatch::WriteWatch(const std::filesystem::path& run, StorageLanes& lanes, GuestStep& recording,
+                       Log log)
     : records_{writes::OpenDiskRecords(run / "guard.open"),
                writes::HelperRecords(run / "guard.helpers"), run / "guard.cached"},
       lanes_(lanes),
+      recording_(recording),
       log_(std::move(log)) {}
 
 std::vector<VmUuid> WriteWatch::recorded_vms() const {
@@ -85,9 +87,10 @@ void WriteWatch::update_from(const ListedVm& vm, writes::LendLocks lend, Instant
 
 void WriteWatch::record(const ListedVm& vm, writes::LendLocks lend) {
     lanes_.take(write_lane(vm.uuid), [this, records = records_, vm, lend] {
-        return [this, uuid = vm.uuid, error = records.update(vm, lend)] {
+        return [this, uuid = vm.uuid, name = vm.name, error = records.update(vm, lend)] {
             Recording& last = recordings_[uuid];
             last.is_running = false;
+            recording_.record(name, error);
             if (std::exchange(last.error, error) != error && error)
                 log_(fmt::format("vm={} disks=unrecorded why=\"{}\"", journal_name(uuid),
                                  error->message));

@@ -4,6 +4,7 @@
 
 #include "heartbeat/base/error.hpp"
 #include "vmguard/domain/pending_write.hpp"
+#include "vmguard/lanes/guest_step.hpp"
 #include "vmguard/lanes/storage_lanes.hpp"
 #include "vmguard/rules/hypervisor.hpp"
 #include "vmguard/writes/device_processes.hpp"
@@ -25,7 +26,8 @@ class WriteWatch {
     using Checked = std::function<void(const std::optional<domain::PendingWrite>&)>;
 
     /// `run`: the guard's folder below /run.
-    WriteWatch(const std::filesystem::path& run, StorageLanes& lanes, Log log);
+    WriteWatch(const std::filesystem::path& run, StorageLanes& lanes, GuestStep& recording,
+               Log log);
 
     /// The VMs whose writes an earlier guard has not seen end.
     std::vector<VmUuid> recorded_vms() const;
@@ -60,6 +62,7 @@ class WriteWatch {
 
     Records records_;
     StorageLanes& lanes_;
+    GuestStep& recording_;
     Log log_;
     std::map<VmUuid, Recording> recordings_;
 };

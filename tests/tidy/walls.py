@@ -102,7 +102,7 @@ MAY_INCLUDE = {
     "qemu": ["files"],
     "vmguard_lanes": ["files", "service"],
     "vmguard_writes": ["files", "storage"],
-    "vmguard_libvirt": ["evidence", "files", "libvirt_xml", "qemu"],
+    "vmguard_libvirt": ["evidence", "files", "libvirt_xml", "qemu", "vmguard_lanes"],
     "libvirt_xml": ["vmguard_rules"],
     "proxmox": [
         "api_client", "config", "evidence", "incidents", "proxmox_rules", "qemu", "vmguard_lanes",

@@ -6,7 +6,7 @@ namespace inquest::vmguard {
 
 void GuestStep::record(const std::string& subject, const std::optional<Error>& error) {
     const std::lock_guard lock(mutex_);
-    failures_.erase(subject);
+    if (failures_.erase(subject) == 0 && !error) return;
     if (error) failures_[subject] = {error->message, boot_now() + lasts_};
     publish();
 }

@@ -21,6 +21,8 @@ class GuestStep {
     /// How long a failure lasts: until the next try is overdue, or long enough for a message.
     static constexpr Duration retried = std::chrono::minutes(1);
     static constexpr Duration tried_once = std::chrono::minutes(15);
+    /// For a step that only shortens a wait, which ends by itself within this time.
+    static constexpr Duration self_healing = std::chrono::minutes(1);
 
     GuestStep(const std::filesystem::path& run, std::string what, Duration lasts)
         : step_(run, "inquest-guardd", std::move(what)), lasts_(lasts) {}

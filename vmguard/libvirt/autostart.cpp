@@ -3,31 +3,27 @@
 #include "heartbeat/wire/bytes/binary_text.hpp"
 #include "vmguard/libvirt/xml/marking.hpp"
 
-#include <fmt/format.h>
-
 #include <cstdlib>
 #include <fstream>
 #include <libvirt/virterror.h>
 #include <span>
-#include <string_view>
 
 namespace inquest::vmguard {
 namespace {
 
-std::string autostart_line(bool has_started, std::string_view kind, const std::string& name) {
-    if (has_started) return fmt::format("{}={} autostart=repeated", kind, name);
-    return fmt::format("{}={} autostart=failed why=\"{}\"", kind, name, libvirt_error());
+Autostart outcome(bool has_started, const std::string& kind, const std::string& name) {
+    return {kind, name, has_started ? std::nullopt : std::optional(Error{libvirt_error()})};
 }
 
-void start_pools(const Connection& connection, std::vector<std::string>& lines) {
+void start_pools(const Connection& connection, std::vector<Autostart>& starts) {
     virStoragePoolPtr* pools = nullptr;
     const int count = virConnectListAllStoragePools(
         connection.get(), &pools,
         VIR_CONNECT_LIST_STORAGE_POOLS_INACTIVE | VIR_CONNECT_LIST_STORAGE_POOLS_AUTOSTART);
-    if (count < 0) return lines.push_back(autostart_line(false, "pool", "*"));
+    if (count < 0) return starts.push_back(outcome(false, "pool", "*"));
     for (virStoragePoolPtr pool : std::span(pools, static_cast<std::size_t>(count))) {
         const std::string name = virStoragePoolGetName(pool);
-        lines.push_back(autostart_line(virStoragePoolCreate(pool, 0) == 0, "pool", name));
+        starts.push_back(outcome(virStoragePoolCreate(pool, 0) == 0, "pool", name));
         virStoragePoolFree(pool);
     }
     std::free(static_cast<void*>(pools));
@@ -48,32 +44,32 @@ bool is_unmarked(virDomainPtr domain) {
     return has_none;
 }
 
-void start_domains(const Connection& connection, std::vector<std::string>& lines) {
+void start_domains(const Connection& connection, std::vector<Autostart>& starts) {
     const auto domains = all_domains(
         connection, VIR_CONNECT_LIST_DOMAINS_INACTIVE | VIR_CONNECT_LIST_DOMAINS_AUTOSTART);
-    if (!domains) return lines.push_back(autostart_line(false, "domain", "*"));
+    if (!domains) return starts.push_back(outcome(false, "domain", "*"));
     for (const Domain& domain : *domains) {
         if (!has_failed_to_start(domain.get()) || !is_unmarked(domain.get())) continue;
         const std::string name = virDomainGetName(domain.get());
-        lines.push_back(autostart_line(virDomainCreate(domain.get()) == 0, "domain", name));
+        starts.push_back(outcome(virDomainCreate(domain.get()) == 0, "domain", name));
     }
 }
 
 }  // namespace
 
-std::vector<std::string> retry_autostart(const Connection& connection) {
-    std::vector<std::string> lines;
-    start_pools(connection, lines);
-    start_domains(connection, lines);
-    return lines;
+std::vector<Autostart> retry_autostart(const Connection& connection) {
+    std::vector<Autostart> starts;
+    start_pools(connection, starts);
+    start_domains(connection, starts);
+    return starts;
 }
 
 /// The hook refuses a domain that was guarded meanwhile.
-std::vector<std::string> start_held(const Connection& connection,
-                                    const std::filesystem::path& folder) {
+std::vector<Autostart> start_held(const Connection& connection,
+                                  const std::filesystem::path& folder) {
     const auto domains = all_domains(connection, VIR_CONNECT_LIST_DOMAINS_INACTIVE);
     if (!domains) return {};
-    std::vector<std::string> lines;
+    std::vector<Autostart> starts;
     std::error_code ignored;
     for (const Domain& domain : *domains) {
         std::string operation;
@@ -83,10 +79,10 @@ std::vector<std::string> start_held(const Connection& connection,
             (operation != "restore" || virDomainHasManagedSaveImage(domain.get(), 0) != 1))
             continue;
         const std::string name = virDomainGetName(domain.get());
-        lines.push_back(autostart_line(virDomainCreate(domain.get()) == 0, "domain", name));
+        starts.push_back(outcome(virDomainCreate(domain.get()) == 0, "domain", name));
     }
     std::filesystem::remove_all(folder, ignored);
-    return lines;
+    return starts;
 }
 
 }  // namespace inquest::vmguard

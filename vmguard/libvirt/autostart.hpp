@@ -5,21 +5,29 @@
 // storage cut only later, when it has rejoined the cluster.
 #pragma once
 
+#include "heartbeat/base/error.hpp"
 #include "vmguard/libvirt/connection.hpp"
 
 #include <filesystem>
+#include <optional>
 #include <string>
 #include <vector>
 
 namespace inquest::vmguard {
 
+struct Autostart {
+    std::string kind;  ///< "pool" or "domain"
+    std::string name;  ///< "*": libvirt has not listed them
+    std::optional<Error> error;
+};
+
 /// Starts each inactive pool with autostart, and then each unguarded domain with autostart whose
-/// last start has failed. Returns a line for the log for each.
-std::vector<std::string> retry_autostart(const Connection& connection);
+/// last start has failed.
+std::vector<Autostart> retry_autostart(const Connection& connection);
 
 /// Starts the domains that the hook has held back and noted in `folder`. Removes the
 /// folder, unless libvirt does not answer.
-std::vector<std::string> start_held(const Connection& connection,
-                                    const std::filesystem::path& folder);
+std::vector<Autostart> start_held(const Connection& connection,
+                                  const std::filesystem::path& folder);
 
 }  // namespace inquest::vmguard

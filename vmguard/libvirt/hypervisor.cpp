@@ -5,6 +5,7 @@
 #include "heartbeat/core/settings/parallel_starts.hpp"
 #include "heartbeat/wire/local/fence_line.hpp"
 #include "vmguard/domain/guarded_lists.hpp"
+#include "vmguard/lanes/guest_step.hpp"
 #include "vmguard/libvirt/autostart.hpp"
 #include "vmguard/libvirt/console_store.hpp"
 #include "vmguard/libvirt/examination.hpp"
@@ -179,8 +180,11 @@ VmUuid uuid_defined_in(const std::string& definition) {
 }  // namespace
 
 struct LibvirtHypervisor::Dispatcher {
-    Dispatcher(boost::asio::io_context& with, Callbacks given)
-        : io(with), callbacks(std::move(given)) {}
+    Dispatcher(boost::asio::io_context& with, Callbacks given, const std::filesystem::path& run)
+        : io(with),
+          callbacks(std::move(given)),
+          autostarts(run, "could not repeat libvirt's autostart", GuestStep::tried_once),
+          unguarded_stops(run, "could not stop unguarded guests", GuestStep::tried_once) {}
 
     template <typename Value>
     void dispatch(std::function<void(const Value&)> Callbacks::*callback, const Value& value) {
@@ -194,10 +198,22 @@ struct LibvirtHypervisor::Dispatcher {
 
     void look_soon() { post(look); }
 
+    /// A domain needs no autostart once it runs or is guarded.
+    void expire_failures(const Listing& listing) {
+        for (const ListedVm& vm : listing.vms) {
+            if ((vm.run_state == ListedVm::RunState::running && !vm.is_halted) || vm.marked)
+                autostarts.record("domain " + vm.name, std::nullopt);
+        }
+        autostarts.expire(listing.asked);
+        unguarded_stops.expire(listing.asked);
+    }
+
     std::mutex mutex;
     bool is_open = true;
     boost::asio::io_context& io;
     Callbacks callbacks;
+    GuestStep autostarts;
+    GuestStep unguarded_stops;
     std::atomic<bool> will_look = false;
     std::atomic<bool> is_connected = false;  ///< at the last listing
     std::atomic<bool> will_autostart = false;
@@ -207,7 +223,7 @@ struct LibvirtHypervisor::Dispatcher {
 LibvirtHypervisor::LibvirtHypervisor(boost::asio::io_context& io, const Settings& settings,
                                      Callbacks callbacks)
     : settings_(settings),
-      dispatcher_(std::make_shared<Dispatcher>(io, std::move(callbacks))),
+      dispatcher_(std::make_shared<Dispatcher>(io, std::move(callbacks), settings.run)),
       lister_(std::make_shared<DomainLister>(settings.uri, migrations_)),
       seeing_(settings.uri, 1,
               [dispatcher = dispatcher_, lister = lister_](const Connection& connection) {
@@ -291,8 +307,14 @@ void LibvirtHypervisor::repeat_autostarts() {
         return;
     examining_.take([dispatcher = dispatcher_, file, held, log = settings_.log](
                         const Connection& connection, const std::string&) {
-        const auto report = [&](const std::vector<std::string>& lines) {
-            for (const std::string& line : lines) dispatcher->post([log, line] { log(line); });
+        const auto report = [&](const std::vector<Autostart>& starts) {
+            for (const auto& [kind, name, why] : starts) {
+                dispatcher->autostarts.record(fmt::format("{} {}", kind, name), why);
+                const std::string line =
+                    fmt::format("{}={} autostart={}", kind, name,
+                                why ? "failed why=\"" + why->message + "\"" : "repeated");
+                dispatcher->post([log, line] { log(line); });
+            }
         };
         std::error_code ignored;
         if (connection && std::filesystem::remove(file, ignored))
@@ -309,6 +331,7 @@ void LibvirtHypervisor::stop_unguarded(const std::vector<VmUuid>& /*guests*/,
     starting_.take([dispatcher = dispatcher_, done, log = settings_.log](const Connection&,
                                                                          const std::string&) {
         const std::optional<Error> error = stop_libvirt_guests();
+        dispatcher->unguarded_stops.record("libvirt", error);
         if (error && log) log("unguarded=all failed=\"" + error->message + "\"");
         dispatcher->post(done);
     });
@@ -335,6 +358,7 @@ void LibvirtHypervisor::look() {
         if (!listing.error)
             listing.hook =
                 proof->update_from(connection, [dispatcher] { dispatcher->look_soon(); });
+        dispatcher->expire_failures(listing);
         listing.stop_awaits_guard = true;
         dispatcher->dispatch(&Callbacks::listed, listing);
     });

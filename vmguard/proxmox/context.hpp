@@ -92,6 +92,8 @@ class Context {
     mutable Step unmappings{run_folder, "cannot unmap a container's RBD image", Step::retried};
     mutable Step task_entries{run_folder, "could not write to the task list", Step::tried_once};
     mutable Step bulk_stops{run_folder, "could not stop unguarded guests", Step::tried_once};
+    mutable Step move_marks{run_folder, "could not confirm a move to its target",
+                            Step::self_healing};
     QmPool qm_pool;
     std::atomic<bool> is_shutting_down = false;  ///< the machine
 

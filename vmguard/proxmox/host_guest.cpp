@@ -100,7 +100,9 @@ void HostGuest::write_mark(const std::string& content) {
     file << content;
     file.close();
     // The release in the ledger names the target too, so the move has still succeeded.
-    if (!file) context_.log("vm=" + id_ + " mark=missing why=\"/etc/pve is not writable\"");
+    const auto error = file ? std::nullopt : std::optional(Error{"/etc/pve is not writable"});
+    context_.move_marks.record(id_, error);
+    if (error) context_.log("vm=" + id_ + " mark=missing why=\"" + error->message + "\"");
     // The target's pmxcfs should have the mark before its guard has the VM.
     std::this_thread::sleep_for(std::chrono::milliseconds(50));
 }

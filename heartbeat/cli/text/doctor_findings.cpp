@@ -20,10 +20,10 @@ api::Finding finding_of_check(const api::Check& check, const std::string& node) 
     const std::string what =
         predicate.empty() ? fmt::format("{} does not pass the check \"{}\"", node, check.name)
                           : fmt::format("{} {}", is_own ? node : check.subject, predicate);
-    const std::string part = check.name.starts_with('/') ? check.name : "/" + check.name;
+    // Stored mutes name this subject, so "n1//etc/pve" keeps both slashes.
     return health::finding_of_any(
         check.code,
-        {.subject = clean(is_own ? node + part : check.subject),
+        {.subject = clean(is_own ? node + "/" + check.name : check.subject),
          .node = is_own || health::find_row(check.code)->on_node != 0 ? node : "",
          .what = clean(what),
          .cause = clean(is_public ? check.what : check.public_what),

@@ -33,7 +33,9 @@ std::vector<DetourChange> Detours::tick(bool is_armed, const BusPassage& bus, In
     std::vector<DetourChange> changes;
     if (has_ended(call_)) changes = take(call_.get());
     const bool has_routes = !look_ || !look_->routes.present.empty() || !asked_.empty();
-    if (now < due_ || (!has_routes && !is_enabled())) return changes;
+    const bool is_needed = has_routes || is_enabled();
+    if (!is_needed) routing_.succeed();
+    if (now < due_ || !is_needed) return changes;
     due_ = now + detour_step_interval;
     if (look_) decide(is_armed, bus, now);
     if (call_.valid()) return changes;

@@ -34,8 +34,8 @@ TEST_CASE("doctor: a node that is only invited needs no levels yet") {
     CHECK(reported(checks, status).empty());
 }
 
-TEST_CASE("doctor: the subject of a check of a folder has no double slash") {
-    CHECK(reported({{"/etc/pve", Check::failed, "hangs"}}, {}).at(0).subject == "n1/etc/pve");
+TEST_CASE("doctor: the subject of a check of a folder is the one that mutes of 0.5 name") {
+    CHECK(reported({{"/etc/pve", Check::failed, "hangs"}}, {}).at(0).subject == "n1//etc/pve");
 }
 
 TEST_CASE("doctor: its table is cleaned, and an unknown state is a warning") {

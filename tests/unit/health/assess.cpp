@@ -1,5 +1,4 @@
 // Causes and their effects, failovers, mutes, and the messages that follow from them.
-#include "heartbeat/cli/text/vm_text.hpp"
 #include "heartbeat/health/report_text.hpp"
 #include "heartbeat/wire/bus/health_report.hpp"
 #include "tests/unit/health/mailbox.hpp"
@@ -127,7 +126,7 @@ TEST_CASE("health: like effects are one, and a dead path says why no VM starts")
 TEST_CASE("health: a check's word on corosync ends when the guard can start VMs again") {
     NodeView view;
     view.findings.checked = {
-        finding_of("corosync-no-quorum", {.subject = "n1/etc/pve", .node = "n1"})};
+        finding_of("corosync-no-quorum", {.subject = "n1//etc/pve", .node = "n1"})};
     view.vms.rooms[0].ready = false;
     CHECK(view.after().report.findings.size() == 1);
     view.vms.rooms[0].ready = true;
@@ -135,17 +134,15 @@ TEST_CASE("health: a check's word on corosync ends when the guard can start VMs 
     CHECK(view.after().list.state == Severity::ok);
 }
 
-TEST_CASE("health: `vm list` does not show a VM as running that the list presumes down") {
+TEST_CASE("health: a node that has just fallen silent is one item, although its VM is unknown") {
     NodeView view;
-    const api::Vm& vm = view.vms.vms[0];
     view.n3().verdict = Verdict::suspect;
-    cli::doubt_lost_owners(view.status, view.vms);
-    CHECK(vm.state == api::VmState::running);
+    view.status.vms[0].state = view.vms.vms[0].state = api::VmState::unknown;
+    REQUIRE(view.after().list.findings.size() == 1);
+    CHECK(view.after().list.findings[0].what == "n3 is suspect");
     view.n3().verdict = Verdict::lost;
-    cli::doubt_lost_owners(view.status, view.vms);
-    CHECK(vm.state == api::VmState::unknown);
-    CHECK(vm.why == "presumed down: n3 is lost");
-    CHECK(view.after().list.findings.at(0).impact.starts_with("101 (web) is presumed down."));
+    REQUIRE(view.after().list.findings.size() == 1);
+    CHECK(view.after().list.findings[0].impact.starts_with("101 (web) is presumed down."));
 }
 
 TEST_CASE("health: the first message goes at once only where the wait is over a minute") {
