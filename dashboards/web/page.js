@@ -47,7 +47,7 @@ function current_view() {
     const { vms, rooms } = whole_guests(known.vms, known.status);
     return {
         status: known.status,
-        vms: shown_vms(vms, items_of(known.health), known.status),
+        vms: shown_vms(vms),
         rooms,
         items: items_of(known.health),
         incidents: week.incidents ?? [],

@@ -1,25 +1,18 @@
 // The VMs as the page shows and counts them.
 /** @import { Item } from './health.js' */
-/** @import { View, Vm } from './types.js' */
+/** @import { Vm } from './types.js' */
 import { tone_of } from './marks.js';
 import { by_name, plural } from './phrases.js';
 
 /** @type {(vm: Vm) => number} */
-const rank = ({ state }) => ['bad', 'warn', 'good', 'faint'].indexOf(tone_of(state));
+const rank = ({ state }) =>
+    ['bad', 'warn', 'good', 'faint'].indexOf(state === 'unknown' ? 'warn' : tone_of(state));
 
 /**
- * Those in trouble come first. The daemon calls the VMs of a lost node `unknown`; the list knows
- * that they are down.
- * @type {(vms: Vm[], items: Item[], status: View['status']) => Vm[]}
+ * Those in trouble come first.
+ * @param {Vm[]} vms
  */
-export function shown_vms(vms, items, { armed }) {
-    // Another node may run a VM that this one has halted.
-    const outages = items.filter((item) => armed && item.impact && item.code !== 'no-quorum');
-    const down = new Set(outages.flatMap((item) => item.vms));
-    return vms
-        .map((vm) => (down.has(vm.name) ? { ...vm, state: 'down' } : vm))
-        .sort((a, b) => rank(a) - rank(b) || by_name(a, b));
-}
+export const shown_vms = (vms) => [...vms].sort((a, b) => rank(a) - rank(b) || by_name(a, b));
 
 /**
  * The word for a VM's mark. One that runs may still have lost its storage or uplink.
@@ -36,7 +29,7 @@ export function vm_health({ name, state }, items) {
 }
 
 /**
- * "2 down, 13 running"
+ * "2 unknown, 13 running"
  * @param {Vm[]} vms
  */
 export const tally = (vms) =>

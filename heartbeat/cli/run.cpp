@@ -93,11 +93,8 @@ wire::Exit run_fence_status(const Command& command) {
 // ---- Guarded VMs -------------------------------------------------------------------------------
 
 wire::Exit run_vm_list(const Command& command) {
-    auto reply = ask<api::Vms>(command);
+    const auto reply = ask<api::Vms>(command);
     if (!reply) return refused(reply.error());
-    if (!command.json) {
-        if (const auto status = ask<api::Status>(command)) doubt_lost_owners(*status, *reply);
-    }
     print(command.json ? reply->json + "\n" : vm_list_text(screen_here(), *reply));
     return vm_list_exit(*reply);
 }

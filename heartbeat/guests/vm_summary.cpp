@@ -71,6 +71,9 @@ VmSummary owned_standing(const VmOverview& overview, const GuardedVm& vm) {
                     : member->condemnation->cause == Cause::lost_storage ? "has lost its storage"
                                                                          : "is lost"),
                 ""};
+    const VmView::Room* room = overview.view.room(id, overview.now);
+    if (room != nullptr && overview.silent.contains(id))
+        return {"unknown", owner + " owns it, and is silent", ""};
     const wire::VmStatus* seen = overview.view.vm(id, vm.uuid, overview.now);
     // A backup's QEMU is paused, and its guest has not begun.
     if (seen != nullptr && vm.is_claimed && seen->state != wire::VmState::running &&
@@ -78,7 +81,6 @@ VmSummary owned_standing(const VmOverview& overview, const GuardedVm& vm) {
         return {vm.target_role == TargetRole::stopped ? "stopped" : "waiting",
                 "it is being backed up on " + owner, ""};
     if (seen != nullptr && describes_ownership(*seen, vm)) return as_reported(*seen);
-    const VmView::Room* room = overview.view.room(id, overview.now);
     if (room == nullptr && member != nullptr && is_exempt_from_fencing(overview.state, *member))
         return {"unknown",
                 fmt::format("{0} owns it and is silent, but maintenance mode spares {0}; `inquest "

@@ -10,6 +10,7 @@
 #include "heartbeat/placement/recovery.hpp"
 
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -28,6 +29,7 @@ struct VmOverview {
     bool is_in_quorum = true;
     bool is_behind = false;  ///< the coordinator has committed entries that `state` lacks
     std::vector<placement::Trouble> troubles{};
+    std::set<MemberId> silent{};  ///< no node hears them, so their last reports may be untrue
 };
 VmOverview overview_of(const ClusterState& state, const VmView& view, placement::Hosts hosts,
                        Instant now, std::int64_t wall_seconds);

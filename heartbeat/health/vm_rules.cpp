@@ -138,6 +138,13 @@ Finding finding_of_state(const Replies& replies, const api::BriefVm& vm) {
     return finding;
 }
 
+/// The item of the owner says all there is to say for now.
+bool has_just_fallen_silent(const Replies& replies, const std::string& owner) {
+    const api::Peer* peer = find_peer(replies.status, owner);
+    const api::Room* room = find_room(replies.vms, owner);
+    return peer != nullptr && peer->verdict == Verdict::suspect && room != nullptr && room->ready;
+}
+
 void check_state(const Replies& replies, const api::BriefVm& vm, Raised& raise) {
     const api::Vms& all = replies.vms;
     const api::Vm* full = find_vm(all, vm.name);
@@ -158,7 +165,8 @@ void check_state(const Replies& replies, const api::BriefVm& vm, Raised& raise) 
     else if (vm.state == VmState::waiting || vm.state == VmState::vetoed)
         raise("vm-waiting", finding);
     else if (vm.state != VmState::running && vm.state != VmState::stopped &&
-             vm.state != VmState::stopping)
+             vm.state != VmState::stopping &&
+             !has_just_fallen_silent(replies, vm.owner.value_or("")))
         raise("vm-unknown", finding);
     if (vm.down || has_failed_on(raise.self, all, vm)) raise.show_last("vm " + vm.name);
 }

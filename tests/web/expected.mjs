@@ -38,7 +38,7 @@ export const scenes = {
         says: [
             'They start by themselves within 31 s.',
             /31 s\s+to go/,
-            '45 of 60 VMs running, 15 down',
+            '45 of 60 VMs running, 15 unknown',
         ],
         steps: 'done,done,now,next',
         is_brief: true,

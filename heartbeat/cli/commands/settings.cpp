@@ -14,17 +14,20 @@
 #include "heartbeat/cli/commands/life.hpp"
 #include "heartbeat/cli/commands/one_switch.hpp"
 #include "heartbeat/cli/commands/vm_drain.hpp"
+#include "heartbeat/cli/remote/members.hpp"
 #include "heartbeat/cli/text/fence_status_text.hpp"
 #include "heartbeat/cli/text/forecast_text.hpp"
 #include "heartbeat/cli/text/move_text.hpp"
 #include "heartbeat/cli/text/status_text.hpp"
 #include "heartbeat/config/files.hpp"
 #include "heartbeat/core/cluster/contradiction_rules.hpp"
+#include "vmguard/proxmox/config/survey.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <optional>
+#include <sstream>
 
 namespace inquest::cli {
 namespace {
@@ -144,16 +147,35 @@ bool may_lose_vote(const Command& command, const std::string& node) {
     return may_go_on("Put " + node + " into maintenance mode anyway?");
 }
 
+/// inquestd only counts the unguarded guests, so this asks the platform. Empty: no answer.
+std::vector<api::BriefVm> running_guests(const Command& command, const std::string& node) {
+    const auto output = [](const remote::Host& host, remote::Words words) {
+        const remote::Call call{.words = std::move(words), .timeout = std::chrono::seconds(10)};
+        return remote::output_on(host, call, "").value_or("");
+    };
+    if (proxmox::is_installed()) {
+        const std::string resources = output(
+            remote::this_host(node),
+            {"pvesh", "get", "/cluster/resources", "--type", "vm", "--output-format", "json"});
+        return proxmox_guests_on(Json::parse(resources, nullptr, false), node);
+    }
+    const Or<remote::Host> host = remote::reach_member(command, node);
+    if (!host) return {};
+    std::vector<api::BriefVm> running;
+    std::istringstream lines(output(*host, {"virsh", "-c", "qemu:///system", "list", "--name"}));
+    for (std::string name; std::getline(lines, name);) {
+        if (!name.empty()) running.push_back({.name = name});
+    }
+    return running;
+}
+
 /// The next step is usually the power button.
 void warn_of_unguarded_guests(const Command& command, const std::string& node) {
     const auto reply = ask_or_empty<api::Vms>(command);
-    const auto room = std::ranges::find(reply.rooms, node, &api::Room::node);
-    const std::int64_t count = room == reply.rooms.end() ? 0 : room->unguarded_vms.value_or(0);
-    if (count > 0)
-        say(fmt::format("warning: {} on {}: move or stop {} before you switch the node off\n",
-                        count == 1 ? "1 unguarded guest keeps running"
-                                   : fmt::format("{} unguarded guests keep running", count),
-                        node, count == 1 ? "it" : "them"));
+    const api::Room* room = find_room(reply, node);
+    const std::int64_t count = room == nullptr ? 0 : room->unguarded_vms.value_or(0);
+    if (count == 0) return;
+    say("warning: " + unguarded_warning(reply, node, count, running_guests(command, node)) + "\n");
 }
 
 }  // namespace

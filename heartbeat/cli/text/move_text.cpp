@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <strings.h>
 
 namespace inquest::cli {
 namespace {
@@ -82,6 +83,32 @@ std::string vote_warning(const Json& ledger, const std::string& node) {
         "the cluster needs the vote of {0}{1}. If {0} goes down, the other nodes may have no "
         "quorum, and then stop their guarded VMs",
         node, absent.empty() ? "" : ", because " + join(absent, " and "));
+}
+
+std::vector<api::BriefVm> proxmox_guests_on(const Json& resources, const std::string& node) {
+    std::vector<api::BriefVm> running;
+    for (const Json& guest : resources) {
+        const bool is_there = ::strcasecmp(text_of(guest, "node").c_str(), node.c_str()) == 0;
+        if (is_there && text_of(guest, "status") != "stopped")
+            running.push_back(
+                {.name = text_of(guest, "vmid"), .guest_name = text_of(guest, "name")});
+    }
+    return running;
+}
+
+std::string unguarded_warning(const api::Vms& reply, const std::string& node, std::int64_t count,
+                              const std::vector<api::BriefVm>& running) {
+    std::vector<std::string> names;
+    for (const api::BriefVm& guest : running) {
+        if (find_vm(reply, guest.name) == nullptr) names.push_back(clean(label(guest)));
+    }
+    count = std::max(count, std::ssize(names));
+    return fmt::format(
+        "{} unguarded {} running on {}: move or stop {} before you switch the node off", count,
+        count == 1 ? "guest keeps" : "guests keep", node,
+        std::ssize(names) == count ? listing(names)
+        : count == 1               ? "it"
+                                   : "them");
 }
 
 }  // namespace inquest::cli

@@ -55,4 +55,11 @@ NextTry next_try(const Move& planned, const std::set<std::string>& tried);
 /// Why the cluster cannot spare the vote of that node; empty: it can. Of the reply to `ledger`.
 std::string vote_warning(const Json& ledger, const std::string& node);
 
+/// The guests that run on that node, of the list `/cluster/resources` of Proxmox VE.
+std::vector<api::BriefVm> proxmox_guests_on(const Json& resources, const std::string& node);
+
+/// Names those of `running` that are not guarded. If some are missing, it only gives their `count`.
+std::string unguarded_warning(const api::Vms& reply, const std::string& node, std::int64_t count,
+                              const std::vector<api::BriefVm>& running);
+
 }  // namespace inquest::cli

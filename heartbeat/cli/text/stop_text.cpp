@@ -17,12 +17,13 @@ bool is_unfenced(const api::Peer& peer) {
     return peer.condemned && !peer.condemned->is_fencing && peer.condemned->receipt.empty();
 }
 
-/// Also true for a power-on that is due. Only a condemnation shows that an order is an old one.
+/// Also true for a power-on that is due. Only a condemnation shows that a finished order is new.
 bool is_powered_on(const api::Peer& peer) {
     if (peer.condemned && peer.condemned->receipt == Receipt::power_off)
         return peer.condemned->stays_off.empty();
-    return peer.power_on && peer.power_on->stage != PowerOn::Stage::failed &&
-           (!peer.condemned || peer.power_on->entry > peer.condemned->entry);
+    if (!peer.power_on || peer.power_on->stage == PowerOn::Stage::failed) return false;
+    return peer.condemned ? peer.power_on->entry > peer.condemned->entry
+                          : peer.power_on->stage != PowerOn::Stage::done;
 }
 
 bool is_living(const api::Status& status, const std::string& node) {

@@ -165,17 +165,6 @@ const api::Vm* vm_by_uuid(const api::Vms& reply, const std::string& uuid) {
     return found == all.end() ? nullptr : &*found;
 }
 
-void doubt_lost_owners(const api::Status& status, api::Vms& reply) {
-    for (api::Vm& vm : reply.vms) {
-        const api::Peer* owner = find_peer(status, vm.owner.value_or(""));
-        if (owner == nullptr || owner->condemned || !health::is_lost(*owner) ||
-            vm.state != api::VmState::running)
-            continue;
-        vm.state = api::VmState::unknown;
-        vm.why = "presumed down: " + owner->name + " is " + owner->verdict.text();
-    }
-}
-
 std::string vm_list_text(const Screen& screen, const api::Vms& reply) {
     std::string found;
     Column names{"vm", {}}, states{"state", {}}, owners{"node", {}}, priorities{"priority", {}},

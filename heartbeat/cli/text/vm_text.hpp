@@ -13,9 +13,6 @@
 
 namespace inquest::cli {
 
-/// A node's last report counts for some seconds after the node is lost. `health` does not wait.
-void doubt_lost_owners(const api::Status& status, api::Vms& reply);
-
 std::string vm_list_text(const Screen& screen, const api::Vms& reply);
 /// Degraded where one that is wanted does not run.
 wire::Exit vm_list_exit(const api::Vms& reply);

@@ -374,8 +374,15 @@ VmSnapshot vm_snapshot(const ReplyContext& k) {
     const AgreementRunner& runner = *k.membership.runner();
     const bool is_in_quorum = runner.agreement().coordinator() != no_member_id &&
                               k.node.lease().remaining(k.node.latest_reading()) > Duration::zero();
-    return {*state,       runner.vm_view(), runner.agreement().vm_hosts(),          k.clocks,
-            is_in_quorum, k.outages,        runner.agreement().ledger().is_behind()};
+    std::set<MemberId> silent;
+    for (std::size_t index = 0; index < k.node.roster().size(); ++index) {
+        const Verdict verdict = k.node.verdict(index);
+        if (verdict == Verdict::suspect || verdict == Verdict::lost || verdict == Verdict::hung)
+            silent.insert(k.node.roster().id(index));
+    }
+    return {
+        *state,       runner.vm_view(), runner.agreement().vm_hosts(),           k.clocks,
+        is_in_quorum, k.outages,        runner.agreement().ledger().is_behind(), std::move(silent)};
 }
 
 guests::VmOverview vm_picture(const VmSnapshot& known) {
@@ -384,6 +391,7 @@ guests::VmOverview vm_picture(const VmSnapshot& known) {
                             known.clocks.realtime / std::chrono::seconds(1));
     seen.is_in_quorum = known.is_in_quorum;
     seen.is_behind = known.is_behind;
+    seen.silent = known.silent;
     return seen;
 }
 

@@ -8,6 +8,7 @@
 
 #include <functional>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -23,6 +24,7 @@ struct VmSnapshot {
     bool is_in_quorum = true;
     guests::OutageWatch outages{};
     bool is_behind = false;
+    std::set<MemberId> silent{};
 };
 /// Without a ledger its state is empty.
 VmSnapshot vm_snapshot(const ReplyContext& context);

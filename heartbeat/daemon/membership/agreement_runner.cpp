@@ -238,7 +238,8 @@ void AgreementRunner::carry(const agreement::Applied& applied) {
     if (const auto* sent = std::get_if<Notified>(&applied.entry.body))
         event.facts += fmt::format(" notified={} topics={}", sent->target, sent->topics);
     event.facts += " " + applied.facts;
-    event.reason = applied.sentence;
+    const std::int64_t now = wall_seconds() - agreement_.seconds_ahead().value_or(0);
+    event.reason = applied.sentence + lateness_remark(applied.entry.wall_seconds, now);
     callbacks_.report(event);
     if (applied.outcome != EntryRefusal::none) return;
     fence_.storage().take(applied);

@@ -47,7 +47,9 @@ def test_a_dashed_name_and_half_of_the_votes(lab: Lab) -> None:
         said = lab.must("n1", "inquest", "maintenance", "on", "n2").err
         return "1 unguarded guest keeps running on n2" in said
 
-    eventually(warns, "`maintenance on` names the unguarded guest", 60)
+    eventually(warns, "`maintenance on` counts the unguarded guest, even without ssh", 60)
+    said = lab.must("n2", "inquest", "maintenance", "on").err
+    expect("move or stop -old before" in said, f"`maintenance on` names it: {said}")
     lab.must("n1", "inquest", "maintenance", "off", "n2")
 
     lab.must("n2", "inquest", "vm", "guard", "--nodes", "n2", "--", "-old")

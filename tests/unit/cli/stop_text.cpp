@@ -55,9 +55,13 @@ TEST_CASE("rekey and remove: they wait only for a node that can still come") {
     CHECK_FALSE(stays_away(status, "n3"));
     peer.since = "2026-01-01T00:00:04.000Z";
     CHECK(stays_away(status, "n3"));
-    peer.power_on = api::PowerOnState{.entry = 7, .stage = PowerOn::Stage::done};
+    peer.power_on = api::PowerOnState{.entry = 7, .stage = PowerOn::Stage::ordered};
     CHECK_FALSE(stays_away(status, "n3"));
-    peer.condemned = api::CondemnedState{.entry = 8};
+    peer.power_on->stage = PowerOn::Stage::done;
+    CHECK(stays_away(status, "n3"));
+    peer.condemned = api::CondemnedState{.entry = 6};
+    CHECK_FALSE(stays_away(status, "n3"));
+    peer.condemned->entry = 8;
     CHECK(stays_away(status, "n3"));
     peer.condemned->receipt = Receipt::power_off;
     CHECK_FALSE(stays_away(status, "n3"));

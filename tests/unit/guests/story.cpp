@@ -56,6 +56,20 @@ wire::VmStatus seen(wire::VmState state, const char* why = "", std::uint64_t epo
 
 }  // namespace
 
+TEST_CASE("guest story: the last report of a silent owner does not count") {
+    Scene scene;
+    scene.told.accept(given(1, 1));
+    scene.tell(1, {seen(wire::VmState::running, "", 1)});
+    VmOverview picture = scene.picture(1s);
+    picture.silent = {id(2)};
+    CHECK(summary_of(picture, scene.told.vm(1)).state == "running");
+    picture.silent = {id(1)};
+    const VmSummary shown = summary_of(picture, scene.told.vm(1));
+    CHECK(shown.state == "unknown");
+    CHECK(shown.why == "n1 owns it, and is silent");
+    CHECK(shown.since_seen == Duration(1s));
+}
+
 TEST_CASE("guest story: a node whose ledger lags believes the newest owner that has the guest") {
     Scene scene;
     scene.told.accept(given(1, 1));
