@@ -110,7 +110,7 @@ api::Checks checks_without_daemon(const Command& command, const Findings& of_fil
                           "InfiniBand, Ceph and Proxmox VE",
                           "run `inquest doctor` as root to check these too"});
     } else {
-        add_rows(checks, proxmox_checks(!is_unattended()));
+        add_rows(checks, proxmox_checks(command.etc, !is_unattended()));
         add_panic_check(command.etc, checks);
     }
     return checks;

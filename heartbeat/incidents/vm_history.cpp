@@ -147,10 +147,10 @@ void VmHistory::mark_gap(const VmSurvey& survey) {
         if (last->state == "running")
             append({vm, last->name, "unknown", std::max(last->since, *away)}, survey.time);
     }
-    // A coordinator that has booted may have lost the marks of its last seconds.
+    // A coordinator that has booted may lack the first mark of a VM.
     for (const VmMark& vm : survey.vms) {
         const auto last = latest.find(vm.vm);
-        if (vm.is_wanted() && (last == latest.end() || !last->second->is_wanted()))
+        if (vm.is_wanted() && (last == latest.end() || last->second->state == "unguarded"))
             append({vm.vm, vm.name, "unknown", *away}, survey.time);
     }
 }

@@ -204,7 +204,9 @@ class Story {
             };
             const EntryFact entry = accepted_entry(event);
             if (entry == EntryFact::condemned) results.clear();
-            if (entry == EntryFact::fence_result && !results.insert(event.reason).second) continue;
+            const std::string result = fact_of(event, "node") + " " + fact_of(event, "device") +
+                                       " " + fact_of(event, "result");
+            if (entry == EntryFact::fence_result && !results.insert(result).second) continue;
             if (tells_of_recovery(event) && (was_away_ || has_failed("node") || has_failed("vm")))
                 lines.push_back(time_text(event.time) + " " + plain(event) + ".");
             const auto down = incidents::downtime_in(event);

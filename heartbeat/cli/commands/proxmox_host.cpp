@@ -4,6 +4,7 @@
 #include "heartbeat/base/service/program_output.hpp"
 #include "heartbeat/cli/client/conversation.hpp"
 #include "heartbeat/cli/text/reply.hpp"
+#include "heartbeat/config/files.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
 #include "vmguard/domain/summary.hpp"
 #include "vmguard/proxmox/config/survey.hpp"
@@ -56,7 +57,7 @@ std::string storage_warning(const service::ProgramOutput& status) {
     return status.has_failed ? "pvesm has failed, so their state is not known" : "";
 }
 
-api::Checks proxmox_checks(bool may_mount) {
+api::Checks proxmox_checks(const std::filesystem::path& etc, bool may_mount) {
     api::Checks checks;
     if (!proxmox::is_installed()) return checks;
     const proxmox::Surveyed cluster = proxmox::survey_in_time();
@@ -66,12 +67,15 @@ api::Checks proxmox_checks(bool may_mount) {
     if (!cluster)
         return {api::Check{"/etc/pve", api::Check::failed, cluster.error(),
                            "no VM starts here until this is fixed"}};
+    // Health drops the item of this code when the guard is ready, which such a guard always is.
+    const auto host = config::read_folder(etc);
+    const bool starts_anyway = host && host->proxmox.start_without_quorum;
     if (cluster->is_quorate)
         checks.push_back(api::Check{"/etc/pve", api::Check::ok, "mounted and writable"});
     else
         checks.push_back({"/etc/pve", api::Check::warning,
                           "corosync has no quorum, so /etc/pve is read-only", "see `pvecm status`",
-                          "corosync-no-quorum"});
+                          starts_anyway ? "" : "corosync-no-quorum"});
     const proxmox::Keys& own = cluster->nodes.at(cluster->self);
     if (std::count_if(own.begin(), own.end(),
                       [](const auto& key) { return key.first.starts_with("ring"); }) == 1)

@@ -4,6 +4,7 @@
 #include "heartbeat/api/check.hpp"
 #include "heartbeat/base/service/program_output.hpp"
 
+#include <filesystem>
 #include <string>
 #include <vector>
 
@@ -11,7 +12,7 @@ namespace inquest::cli {
 
 /// Checks for `inquest doctor`. The guard examines the VMs. `pvesm status` mounts each storage that
 /// is inactive, so it runs only if `may_mount`.
-api::Checks proxmox_checks(bool may_mount);
+api::Checks proxmox_checks(const std::filesystem::path& etc, bool may_mount);
 
 /// What `doctor` says of the answer to `pvesm status`; empty: every storage is active.
 std::string storage_warning(const service::ProgramOutput& status);

@@ -89,7 +89,8 @@ std::vector<api::BriefVm> proxmox_guests_on(const Json& resources, const std::st
     std::vector<api::BriefVm> running;
     for (const Json& guest : resources) {
         const bool is_there = ::strcasecmp(text_of(guest, "node").c_str(), node.c_str()) == 0;
-        if (is_there && text_of(guest, "status") != "stopped")
+        const std::string status = text_of(guest, "status");
+        if (is_there && status != "stopped" && status != "unknown")
             running.push_back(
                 {.name = text_of(guest, "vmid"), .guest_name = text_of(guest, "name")});
     }

@@ -14,7 +14,7 @@ std::string lateness_remark(std::int64_t requested, std::int64_t learned) {
     constexpr std::int64_t late_seconds = 5;
     if (requested <= 0 || learned - requested <= late_seconds) return "";
     return " (requested at " + wall_phrase(Wall(std::chrono::seconds(requested))) +
-           ", learned later)";
+           ", by the requester's clock)";
 }
 
 }  // namespace inquest::daemon

@@ -22,6 +22,12 @@ exec /var/lib/vz/snippets/inquest "$@"
 """
 
 
+@needs(nodes=2, vms=1, proxmox=True, members="ledger")
+def test_maintenance_names_an_unguarded_guest(lab: Lab) -> None:
+    lab.must("n1", "qm", "start", "101")
+    await_words(lab, "n1", "inquest maintenance on", "keeps running on n1: move or stop 101 (")
+
+
 @needs(nodes=2, vms=1, proxmox=True, members="ledger", bound=420)
 def test_start_stop_and_reboot(lab: Lab) -> None:
     guard(lab, "n1", "--max-restarts", "1/1h")

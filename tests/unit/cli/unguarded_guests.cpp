@@ -11,6 +11,7 @@ TEST_CASE("maintenance on: it names the unguarded guests that still run") {
         {"id":"qemu/101","vmid":101,"name":"web","node":"N2","status":"running"},
         {"id":"lxc/102","vmid":102,"name":"dns","node":"N2","status":"running"},
         {"id":"qemu/103","vmid":103,"name":"off","node":"N2","status":"stopped"},
+        {"id":"qemu/105","vmid":105,"node":"N2","status":"unknown"},
         {"id":"qemu/104","vmid":104,"name":"far","node":"n1","status":"running"}])");
     api::Vms reply;
     reply.vms.emplace_back().name = "100";

@@ -29,7 +29,8 @@ TEST_CASE("wall time counts back from both clocks") {
 }
 
 TEST_CASE("events: an entry that this node has missed says when it was requested") {
-    CHECK(lateness_remark(60, 66) == " (requested at 1970-01-01T00:01:00Z, learned later)");
+    CHECK(lateness_remark(60, 66) ==
+          " (requested at 1970-01-01T00:01:00Z, by the requester's clock)");
     CHECK(lateness_remark(60, 65).empty());
     CHECK(lateness_remark(60, 30).empty());
     CHECK(lateness_remark(0, 66).empty());

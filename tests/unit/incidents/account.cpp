@@ -152,9 +152,9 @@ TEST_CASE("account: a power cut of all nodes is one incident, with the whole dow
     CHECK(night.history.gap_ends({}, zero + 1h).empty());
 }
 
-TEST_CASE("account: a power cut counts for a VM whose start the coordinator had not saved") {
+TEST_CASE("account: a power cut counts for a VM whose guarding the coordinator had not saved") {
     Night night;
-    night.web = {1, "web", "stopped", zero + 10s};
+    night.web = {1, "web", "unguarded", zero + 10s};
     night.survey(10s);
     const std::string saved = night.history.text();
     night.run_web(95s, "n2");
@@ -166,6 +166,16 @@ TEST_CASE("account: a power cut counts for a VM whose start the coordinator had 
     night.run_web(170s, "n2");
     night.history.merge(of_others);
     CHECK(night.availability().down / 1s == 70);
+}
+
+TEST_CASE("account: a VM that was stopped before a gap is not down in it") {
+    Night night;
+    night.web = {1, "web", "stopped", zero + 10s};
+    night.survey(10s);
+    for (const auto& one : night.verdicts) night.tell(one.first, "off", 100s);
+    night.resume(900s);
+    night.run_web(905s, "n2");
+    CHECK(night.availability().down == 0s);
 }
 
 TEST_CASE("account: a part that returns while all nodes are off has only a bound") {
