@@ -33,10 +33,12 @@ Finding own_condemnation(const std::string& self, const api::CondemnedState& con
     return finding;
 }
 
+/// The bus notices a peer's death some seconds after its last heartbeat.
 bool is_bus_up(const api::Paths& paths) {
     return std::ranges::any_of(paths.paths, [](const api::Path& path) {
-        return std::ranges::any_of(
-            path.peers, [](const api::PathPeer& peer) { return peer.bus && peer.bus->up; });
+        return std::ranges::any_of(path.peers, [](const api::PathPeer& peer) {
+            return peer.bus && peer.bus->up && (!peer.age || *peer.age > 15s);
+        });
     });
 }
 

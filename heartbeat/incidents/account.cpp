@@ -177,8 +177,9 @@ void Account::date_in_gap(VmMark& down, Wall earliest, Wall latest) const {
     if (down.state != "node" || gap == nullptr || down.since < gap->noted || latest < gap->end)
         return;
     Wall since = gap->begin;
+    const std::optional<Wall> halt = halt_of(down.vm, gap->noted, latest);
     if (const auto host = absence(place_at(down.vm, down.since), gap->noted, gap->end)) {
-        if (host->first.state == "isolated") down.state = "quorum";
+        if (halt || host->last.state == "isolated") down.state = "quorum";
         if (host->last.state == "left") down.state = "move";
         if (host->last.state != "isolated") since = stop_time(*host, since);
         // The others may have missed the host before they lost the quorum.
@@ -188,8 +189,7 @@ void Account::date_in_gap(VmMark& down, Wall earliest, Wall latest) const {
                 since = std::min(since, verdict.time);
         }
     }
-    since = halt_of(down.vm, gap->noted, latest).value_or(since);
-    down.since = std::max(earliest, std::min(since, latest));
+    down.since = std::max(earliest, std::min(halt.value_or(since), latest));
 }
 
 /// A coordinator that has booted in a gap misses a node only later, but it has been out since then.

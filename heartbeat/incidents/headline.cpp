@@ -9,6 +9,7 @@
 #include <algorithm>
 #include <chrono>
 #include <cstddef>
+#include <map>
 #include <set>
 #include <string>
 #include <vector>
@@ -103,15 +104,19 @@ std::string cause_text(const NodeFault& fault) {
 }
 
 std::string failover_text(const NodeFault& fault) {
-    std::set<std::string> vms;
-    std::set<std::string> nodes;
-    for (const auto& [vm, node] : fault.new_owners) {
-        vms.insert(vm);
-        nodes.insert(node);
+    std::map<std::string, std::set<std::string>> by_node;
+    for (const auto& [vm, node] : fault.new_owners) by_node[node].insert(vm);
+    if (by_node.size() > names_max)
+        return fmt::format("; {} VMs were reassigned to {} nodes", fault.new_owners.size(),
+                           by_node.size());
+    std::string text;
+    for (const auto& [node, vms] : by_node) {
+        const std::string names = names_or_count(vms, "VMs");
+        text += text.empty() ? fmt::format("; {} {} reassigned to {}", names,
+                                           vms.size() == 1 ? "was" : "were", node)
+                             : fmt::format(", {} to {}", names, node);
     }
-    if (vms.empty()) return "";
-    return fmt::format("; {} {} reassigned to {}", names_or_count(vms, "VMs"),
-                       vms.size() == 1 ? "was" : "were", names_or_count(nodes, "nodes"));
+    return text;
 }
 
 std::string fencing_text(const NodeFault& fault) {

@@ -10,6 +10,7 @@
 #include <algorithm>
 #include <chrono>
 #include <ctime>
+#include <map>
 #include <set>
 #include <string_view>
 
@@ -65,6 +66,11 @@ bool is_power_cut(const News& news) {
     return std::ranges::any_of(news.begun, is_it) || std::ranges::any_of(news.ended, is_it);
 }
 
+/// A power cut is noticed later than any other failure.
+Wall first_sign(const Tracked& one) {
+    return one.begin - (is_power_cut(one) ? std::chrono::seconds(30) : shown_within);
+}
+
 /// Both have ended, and measure the same outage.
 bool is_same(const Downtime& one, const Downtime& other) {
     return one.end && other.end && one.begin < *other.end && other.begin < *one.end &&
@@ -112,24 +118,26 @@ class Story {
         : news_(news), seen_(seen), events_(events), was_away_(was_away(news, seen)) {
         for (const auto* list : {&news.begun, &news.ended}) {
             for (const Tracked& one : *list) {
-                if (one.problem.is_failure) names_.insert(one.problem.node + one.problem.vm);
+                if (one.problem.is_failure)
+                    add_failed(one.problem.node + one.problem.vm, first_sign(one));
             }
         }
         for (const Downtime& one :
              downtimes_since(story_begin(news), incidents::downtimes_of(events), shared)) {
             // A VM without a node was down before this node began to measure.
-            const bool has_node_failed = (!one.node.empty() && names_.contains(one.node)) ||
-                                         (!one.is_exact && (is_power_cut(news) || was_away_));
-            if (names_.contains(one.vm) || (has_node_failed && !incidents::is_planned(one.cause)))
+            const Wall end = one.end.value_or(Wall::max());
+            const bool has_node_failed =
+                had_failed(one.node, end) || (!one.is_exact && (is_power_cut(news) || was_away_));
+            if (had_failed(one.vm, end) || (has_node_failed && !incidents::is_planned(one.cause)))
                 downtimes_.push_back(one);
         }
-        for (const Downtime& one : downtimes_) names_.insert(one.vm);
+        for (const Downtime& one : downtimes_) add_failed(one.vm, one.begin);
     }
 
     bool has_open_downtime() const {
         return std::ranges::any_of(downtimes_, [](const Downtime& one) { return !one.end; });
     }
-    bool has_failure() const { return !names_.empty(); }
+    bool has_failure() const { return !failed_.empty(); }
 
     std::string subject() const {
         Lines parts, others;
@@ -177,8 +185,11 @@ class Story {
         for (const auto* list : {&news_.begun, &news_.ended}) {
             for (const Tracked& one : *list) {
                 const Problem& problem = one.problem;
-                const Wall begin = begin_of(one);
-                std::string line = time_text(begin) + " " + problem.what +
+                const Downtime* down = downtime_of(one);
+                const Wall begin = down != nullptr ? down->begin : one.begin;
+                const char* const vagueness =
+                    down != nullptr && !down->is_exact ? " or soon after: " : " ";
+                std::string line = time_text(begin) + vagueness + problem.what +
                                    (problem.why.empty() ? "" : ": " + problem.why) + ".";
                 if (one.end && !(problem.is_notable && problem.over == problem.what))
                     line += fmt::format(" This ended at {}, after {}.", time_text(*one.end),
@@ -187,7 +198,7 @@ class Story {
             }
         }
         for (const incidents::Event& event : events_) {
-            if (event.kind == "panic" && names_.contains(event.peer))
+            if (event.kind == "panic" && had_failed(event.peer, event.time))
                 lines.push_back(time_text(event.time) + " " + event.peer + " had a " +
                                 event.reason);
         }
@@ -199,8 +210,7 @@ class Story {
         std::set<std::string> results;  // a device may report again, in a later level or attempt
         for (const incidents::Event& event : events_) {
             const auto has_failed = [&](std::string_view key) {
-                const std::string name = fact_of(event, key);
-                return !name.empty() && names_.contains(name);
+                return had_failed(fact_of(event, key), event.time);
             };
             const EntryFact entry = accepted_entry(event);
             if (entry == EntryFact::condemned) results.clear();
@@ -211,7 +221,8 @@ class Story {
                 lines.push_back(time_text(event.time) + " " + plain(event) + ".");
             const auto down = incidents::downtime_in(event);
             if (down && !down->new_node.empty() && !incidents::is_planned(down->cause) &&
-                down->end != down->begin && has_downtime(down->vm))
+                down->end != down->begin && has_downtime(down->vm) &&
+                had_failed(down->vm, event.time))
                 lines.push_back(fmt::format("{} {} runs again, on {}.", time_text(event.time),
                                             label_in(seen_, down->vm), down->new_node));
         }
@@ -241,10 +252,21 @@ class Story {
     }
 
  private:
+    void add_failed(const std::string& name, Wall since) {
+        Wall& first = failed_.try_emplace(name, since).first->second;
+        first = std::min(first, since);
+    }
+
+    /// Failures of different times share a message, and each tells only of its own time.
+    bool had_failed(const std::string& name, Wall time) const {
+        const auto known = failed_.find(name);
+        return !name.empty() && known != failed_.end() && known->second <= time;
+    }
+
     /// A failure dates from the downtime in which it was noticed, and from no earlier one.
-    Wall begin_of(const Tracked& one) const {
+    const Downtime* downtime_of(const Tracked& one) const {
         const Problem& problem = one.problem;
-        Wall begin = one.begin;
+        const Downtime* last = nullptr;
         for (const Downtime& down : downtimes_) {
             if (down.begin > one.begin || (down.end && *down.end < one.begin - shown_within))
                 continue;
@@ -252,10 +274,9 @@ class Story {
             const bool is_on_node =
                 !problem.node.empty() && down.node == problem.node && down.node != seen_.node;
             const bool is_cut = is_power_cut(one) && !down.is_exact;
-            if (down.vm == problem.vm || (problem.is_failure && is_on_node) || is_cut)
-                begin = down.begin;
+            if (down.vm == problem.vm || (problem.is_failure && is_on_node) || is_cut) last = &down;
         }
-        return begin;
+        return last;
     }
 
     std::vector<Downtime> labelled() const {
@@ -290,21 +311,20 @@ class Story {
     const Observation& seen_;
     const std::vector<incidents::Event>& events_;
     bool was_away_;
-    std::set<std::string> names_;  ///< of the nodes and VMs that have failed
+    std::map<std::string, Wall> failed_;  ///< nodes and VMs, and since when
     std::vector<Downtime> downtimes_;
 };
 
 }  // namespace
 
 Wall story_begin(const News& news) {
-    Wall begin = news.time;
+    Wall begin = news.time - shown_within;
     for (const auto* list : {&news.begun, &news.ended}) {
         for (const Tracked& one : *list) {
-            if (one.problem.is_failure) begin = std::min(begin, one.begin);
+            if (one.problem.is_failure) begin = std::min(begin, first_sign(one));
         }
     }
-    // A power cut is noticed later than any other failure.
-    return begin - (is_power_cut(news) ? std::chrono::seconds(30) : shown_within);
+    return begin;
 }
 
 bool is_history_behind(const std::vector<incidents::Event>& events,

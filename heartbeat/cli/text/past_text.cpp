@@ -31,7 +31,7 @@ std::string distance(const Silence& silence, const Past& past, std::optional<Dur
     const Duration length = silence.length(past.end);
     if (silence.was_fenced) return "it was fenced";
     if (silence.was_off) return "it was off, and the cluster had no quorum";
-    if (!limit) return "";
+    if (!limit || (past.away_since && !silence.end)) return "";
     return length < *limit ? format_duration(*limit - length) + " short of a failover"
                            : "long enough for a failover";
 }
@@ -75,8 +75,9 @@ std::string paths_text(const Screen& screen, const Past& past) {
         total.cells.push_back(format_duration(one.silent));
         longest.cells.push_back(format_duration(one.longest));
     }
-    if (peers.cells.empty()) return "This node saw no path fall silent.\n";
-    return "Paths that this node saw silent:\n" +
+    if (peers.cells.empty())
+        return "This node saw no path fall silent while its own link was up.\n";
+    return "Paths that were silent while this node's own link was up:\n" +
            table(screen, {peers, paths, silences, total, longest});
 }
 
@@ -98,7 +99,7 @@ std::string gaps_text(const Screen& screen, const Past& past) {
 
 std::string availability_text(const Screen& screen, const Past& past) {
     if (past.vms.empty()) return "";
-    const bool is_whole = past.unmeasured.empty();
+    const bool is_whole = past.unmeasured.empty() && !past.away_since;
     Column names{"  vm", {}}, shares{"available", {}}, down{"down", {}}, causes{"causes", {}};
     for (const incidents::VmAvailability& one : past.vms) {
         std::vector<std::string> losses;
@@ -148,17 +149,17 @@ std::string availability_text(const Screen& screen, const Past& past) {
 std::string away_text(const Screen& screen, std::optional<Wall> since) {
     if (!since) return "";
     return paragraph("",
-                     "This node has been away from the cluster since " + wall_phrase(*since) +
-                         ". It learns what has happened meanwhile when it is back.",
+                     "This node has had no quorum since " + wall_phrase(*since) +
+                         ". It learns what has happened meanwhile when it has one again.",
                      screen.width);
 }
 
 std::string missed_text(const Screen& screen) {
-    return paragraph("",
-                     "This node was away meanwhile, and lists only its own events. What the others "
-                     "agreed without it is dated when it learnt of it, on its return. A node that "
-                     "stayed has the true times.",
-                     screen.width) +
+    return paragraph(
+               "",
+               "This node was off or without a quorum meanwhile, and lists only its own events. "
+               "Whatever the others agreed without it is dated when it learnt of it.",
+               screen.width) +
            "\n";
 }
 

@@ -239,7 +239,7 @@ TEST_CASE("account: without a quorum a VM is down only from its last sign of lif
         night.place.detail = "2";
         night.tell("n2", "off", 200s);
         night.survey(220s, {.follows_gap = true});
-        CHECK(night.availability().down / 1s == 20);
+        CHECK(night.availability().causes.at("node").length / 1s == 20);
     }
 }
 

@@ -98,8 +98,8 @@ TEST_SUITE("incidents") {
               verdict(44s, "n3", "fenced"), agreed(45s, "web belongs to n1, epoch 2"),
               agreed(45s, "db belongs to n2, epoch 2"), verdict(70s, "n3", "alive")},
              {"n2 and n3 were degraded for 20s: no heartbeats on lan-a (sw-a)",
-              "n3 was lost for 30s and fenced by bmc, and has recovered; db and web were "
-              "reassigned to n1 and n2"}},
+              "n3 was lost for 30s and fenced by bmc, and has recovered; web was "
+              "reassigned to n1, db to n2"}},
             {"faults that overlap keep their own durations",
              {verdict(0s, "n2", "degraded"), lan_a(1s, "n2", "silent"), verdict(20s, "n3", "lost"),
               verdict(30s, "n3", "alive"), lan_a(49s, "n2", "fresh"), verdict(50s, "n2", "alive")},

@@ -66,7 +66,7 @@ TEST_CASE("message: a power cut and a crash after it both count, and each has it
     CHECK(message.subject ==
           "[lab] Resolved: db was down for up to 1m08s, web for up to 1m12s; the whole cluster "
           "restarted after a power cut or a crash; web failed on n3");
-    CHECK(message.body.find(":40 the whole cluster restarted") != std::string::npos);
+    CHECK(message.body.find(":40 or soon after: the whole cluster restarted") != std::string::npos);
     CHECK(message.body.find(":52 web failed on n3") != std::string::npos);
 }
 
@@ -81,6 +81,16 @@ TEST_CASE("message: the end of a lost quorum has each downtime, and hides no new
     CHECK(compose(news, in_cluster(), {}, history).subject ==
           "[lab] db was down for up to 1m00s, web for up to 20s; lan-b is down; n1 has a quorum "
           "again");
+}
+
+TEST_CASE("message: a boot that is told late brings no earlier downtime of a VM with it") {
+    const std::vector events{runs_again(106s, "node", 6000), runs_again(310s, "node", 10000)};
+    const Problem down{.key = "down:web", .vm = "web", .is_failure = true};
+    const News news{.ended = {ended(down, 301s), ended(unclean_boot("n1"), 45s)},
+                    .time = zero + 350s};
+    const Message message = compose(news, in_cluster(), events, {});
+    CHECK(message.subject.starts_with("[lab] Resolved: web was down for 10s; n1 booted"));
+    CHECK(message.body.find("runs again") == message.body.rfind("runs again"));
 }
 
 TEST_CASE("message: a node's boot is not dated by the downtime of its VM") {
