@@ -38,7 +38,19 @@ sub chosen_targets {
     return map { split } <$file>;
 }
 
+sub read_config { return bless {}, 'PVE::RS::Notify' }
+
+# As from pve-cluster 9.1.12 on. The queue's worker tries once, and the caller learns nothing.
 sub notify {
+    my ($severity, $name, $data, $fields, $config) = @_;
+    return deliver($severity, $name, $data, $fields) if ref $config eq 'PVE::RS::Notify';
+    return if fork // die "cannot fork: $!\n";
+    POSIX::dup2(POSIX::open('/dev/null', POSIX::O_WRONLY()), $_) for 1, 2;
+    eval { deliver($severity, $name, $data, $fields) };
+    POSIX::_exit(0);
+}
+
+sub deliver {
     my ($severity, $name, $data, $fields) = @_;
     $severity =~ /^(info|notice|warning|error|unknown)$/ or die "unknown variant `$severity`\n";
     die "invalid type, expected a string\n" if grep { !defined || ref } values %$fields;
