@@ -401,7 +401,8 @@ TEST_CASE("evidence: a storage plugin passes by a common server or a unique volu
     for (const char* storage :
          {"drbd: san\n\tcontroller 192.0.2.1,192.0.2.2", "truenasplugin: san\n\tapi_host 192.0.2.1",
           "rbd: san", "rbd: san\n\tmonhost 192.0.2.1;192.0.2.2", "zfs: san\n\tportal 192.0.2.1",
-          "iscsi: san\n\tportal 192.0.2.1", "glusterfs: san\n\tpath /g\n\tserver 192.0.2.1"})
+          "iscsi: san\n\tportal 192.0.2.1", "nvmeof: san\n\tportals 192.0.2.1",
+          "glusterfs: san\n\tpath /g\n\tserver 192.0.2.1"})
         CHECK(places_on(storage, "vm-200-disk-1").empty());
     const auto named = places_on("truenasplugin: san\n\tapi_host nas", "vm-200-disk-1");
     REQUIRE(named.size() == 1);

@@ -76,6 +76,15 @@ TEST_CASE("proxmox: the summary has the current disks, and no secret") {
     CHECK(summary_format().differing_disks(text, moved) == vmguard::Targets{"scsi0"});
 }
 
+TEST_CASE("proxmox: NVMe over Fabrics is shared without the key `shared`") {
+    proxmox::Survey cluster;
+    cluster.storages = proxmox::parse_sections("nvmeof: array\n\tportals 192.0.2.200\n");
+    cluster.guests["100"].settings = {{"scsi0", "array:nvme-eui.0011223344556677"}};
+    const Assessment vm = assess(cluster, "100");
+    CHECK(vm.problems.empty());
+    CHECK(vm.ties.empty());
+}
+
 TEST_CASE("proxmox: local disks tie a VM to its node, and a cloud-init drive does not") {
     for (const char* line : {"scsi0: tank:a", "tpmstate0: file=tank:a", "sata1: gone:a"})
         CHECK_MESSAGE(assessed(line).ties.size() == 1, std::string(line));

@@ -19,8 +19,9 @@ using domain::Source;
 
 /// As @SHARED_STORAGE in pve-storage's Plugin.pm. Only Proxmox VE 8 has GlusterFS.
 bool is_shared_storage(const Keys& storage) {
-    static const std::set<std::string> always{"iscsi",  "iscsidirect", "nfs",  "cifs",     "rbd",
-                                              "cephfs", "zfs",         "drbd", "glusterfs"};
+    static const std::set<std::string> always{"iscsi",     "iscsidirect", "nfs", "cifs",
+                                              "rbd",       "cephfs",      "zfs", "drbd",
+                                              "glusterfs", "nvmeof"};
     return always.contains(value_of(storage, "type")) || is_on(storage, "shared");
 }
 
