@@ -21,6 +21,15 @@ bool may_be_unmounted(const Survey& cluster, const Medium& medium) {
            storage::presence_of(medium.path, storage::start_patience) == storage::Presence::absent;
 }
 
+/// A storage that is not mounted lacks the medium's folder too.
+bool is_gone(const Survey& cluster, const Medium& medium) {
+    const auto is_absent = [](const std::string& path) {
+        return storage::presence_of(path, storage::start_patience) == storage::Presence::absent;
+    };
+    if (!may_be_unmounted(cluster, medium)) return medium.is_denied || is_absent(medium.path);
+    return !is_absent(medium.path.substr(0, medium.path.rfind('/')));
+}
+
 void activate_storage(const std::string& name) {
     Task task({"pvesm", "status", "--storage", name});
     const Instant end = boot_now() + std::chrono::seconds(10);
@@ -78,6 +87,24 @@ std::optional<Error> put_back(const Survey& cluster, const std::string& id,
     return edit_drives(cluster, id, media, [](const std::string& text, const Medium& medium) {
         return with_value(text, medium.drive, medium.emptied(), medium.value);
     });
+}
+
+std::optional<Error> keep_pending(const Survey& cluster, const std::string& id,
+                                  std::vector<Medium> media) {
+    std::erase_if(media, [&](const Medium& medium) { return is_gone(cluster, medium); });
+    return edit_drives(cluster, id, media, [](const std::string& text, const Medium& medium) {
+        return with_pending(text, medium.drive, medium.value);
+    });
+}
+
+std::vector<std::string> returned_media(const Survey& cluster, const Guest& guest) {
+    std::vector<std::string> options;
+    for (const Medium& medium : media_of(cluster, guest.pending)) {
+        if (value_of(guest.settings, medium.drive) == medium.emptied() &&
+            !is_missing(medium, storage::examination_patience))
+            options.insert(options.end(), {"--" + medium.drive, medium.value});
+    }
+    return options;
 }
 
 }  // namespace inquest::proxmox

@@ -23,4 +23,12 @@ std::optional<Error> eject(const Survey& cluster, const std::string& id,
 std::optional<Error> put_back(const Survey& cluster, const std::string& id,
                               const std::vector<Medium>& media);
 
+/// After a start without these media. One whose storage was only silent or not mounted becomes a
+/// pending change, so that every node knows of it.
+std::optional<Error> keep_pending(const Survey& cluster, const std::string& id,
+                                  std::vector<Medium> media);
+
+/// The options of `qm set` that insert those of them which this node has by now.
+std::vector<std::string> returned_media(const Survey& cluster, const Guest& guest);
+
 }  // namespace inquest::proxmox

@@ -154,10 +154,11 @@ class Start {
             context_.log("vm=" + id_ + " drive=" + medium.drive + " missing=" + medium.volume);
         const vmguard::ActionResult result =
             permitted({cluster.guest(id_).kind().tool, "start", id_}, qm_.get());
-        if (result.error && !missing.empty() && !runtime_of(id_).has_started(id_)) {
-            if (const auto why = put_back(cluster, id_, missing))
-                context_.log("vm=" + id_ + " media=ejected why=\"" + why->message + "\"");
-        }
+        if (missing.empty()) return explained(cluster, result);
+        const bool runs = !result.error || runtime_of(id_).has_started(id_);
+        const auto why =
+            runs ? keep_pending(cluster, id_, missing) : put_back(cluster, id_, missing);
+        if (why) context_.log("vm=" + id_ + " media=ejected why=\"" + why->message + "\"");
         return explained(cluster, result, missing);
     }
 

@@ -16,7 +16,7 @@ namespace inquest::storage {
 /// A file counts as `there` if the guard may not see it: QEMU has other rights, and another /tmp.
 enum class Presence : std::uint8_t { there, absent, silent };
 
-/// An examination is repeated soon. A start empties a drive for good, so it waits longer.
+/// An examination is repeated soon. A start empties a drive, so it waits longer.
 inline constexpr Duration examination_patience = std::chrono::seconds(1);
 inline constexpr Duration start_patience = std::chrono::seconds(5);
 

@@ -232,6 +232,15 @@ TEST_CASE("next start: a medium ties no VM of Proxmox VE to its node") {
           "ide2: none,media=cdrom\n" + rest);
 }
 
+TEST_CASE("next start: a pending medium joins the user's pending changes") {
+    const std::string file = "ide2: none,media=cdrom\n\n[old]\ncores: 1\n";
+    const std::string once = proxmox::with_pending(file, "ide2", "nas:iso/a.iso,media=cdrom");
+    CHECK(once == file + "\n[PENDING]\nide2: nas:iso/a.iso,media=cdrom\n");
+    const std::string twice = proxmox::with_pending(once, "ide0", "b");
+    CHECK(twice == file + "\n[PENDING]\nide0: b\nide2: nas:iso/a.iso,media=cdrom\n");
+    CHECK(proxmox::parse_pending(proxmox::with_pending(twice, "ide0", "c")).at("ide0") == "b");
+}
+
 TEST_CASE("next start: a domain needs no medium, unless it says so") {
     const auto drive = [](const std::string& type, const std::string& source) {
         return with_device("<disk device='cdrom' type='" + type + "'><source " + source +

@@ -95,6 +95,13 @@ std::string with_value(const std::string& text, const std::string& key, const st
     return changed;
 }
 
+std::string with_pending(const std::string& text, const std::string& key,
+                         const std::string& value) {
+    const std::string head = "\n[PENDING]\n";
+    std::string changed = text.find(head) == std::string::npos ? text + head : text;
+    return changed.insert(changed.find(head) + head.size(), key + ": " + value + "\n");
+}
+
 Keys parse_options(const std::string& text, const std::string& first) {
     Keys keys;
     std::istringstream parts(text);
