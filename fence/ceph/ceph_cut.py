@@ -8,11 +8,13 @@ from concurrent.futures import ThreadPoolExecutor
 from datetime import timedelta
 
 from ceph_client import Client, Refused, blocked, blocking_ranges, is_local, public_addresses
+from ceph_recovery import fail_metadata_servers
 
 LASTS = timedelta(days=3650)
 LASTS_AT_LEAST = timedelta(days=365)
+# The monitors refuse `mds fail` to a user that has only the right to that command.
 RIGHTS = ", ".join(
-    ['allow r, allow command "osd blocklist", allow command "osd down"']
+    ['allow r, allow command "osd blocklist", allow command "osd down", allow service mds w']
     + [f'allow command "config-key {verb}" with key prefix inquest/' for verb in ("dump", "set")]
 )
 
@@ -94,10 +96,11 @@ class Cut:
         # The note comes first, so that no entry of this agent is ever without one.
         self.notes.write("cut", self.node, self.noted | lacking | self.plug & self.noted_for_others)
         # The monitors commit commands that arrive together as one map.
-        with ThreadPoolExecutor(len(lacking) + 1) as threads:
+        with ThreadPoolExecutor(len(lacking) + 2) as threads:
             blocking = threads.map(self.block, lacking)
             if lacking and not self.noted:
                 threads.submit(self.mark_osds_down)
+                threads.submit(fail_metadata_servers, self.client, self.plug)
             list(blocking)
         self.osd_map = self.client.command("osd dump")
         if left := ", ".join(sorted(self.lacking())):

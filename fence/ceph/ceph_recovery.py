@@ -1,7 +1,9 @@
-"""Shortens Ceph's recovery from the loss of a node: an early election, and OSDs known as dead."""
+"""Shortens Ceph's recovery from the loss of a node: an early election, OSDs known as dead, and
+metadata servers replaced."""
 
 from __future__ import annotations
 
+import contextlib
 import errno
 import glob
 import json
@@ -10,7 +12,7 @@ import time
 from datetime import datetime
 
 from ceph_admin_socket import ask_monitor, begin_election
-from ceph_client import Client, Json, Refused, is_local, public_addresses
+from ceph_client import Client, Json, Refused, host_of, is_local, public_addresses
 
 # The second is cephadm's.
 ADMIN_SOCKETS = ("/run/ceph/*-mon.*.asok", "/run/ceph/*/*-mon.*.asok")
@@ -86,6 +88,19 @@ def elect(plug: set[str]) -> str:
     return "; ".join([*(results or ["no monitor runs on this host"]), closed])
 
 
+def fail_metadata_servers(client: Client, plug: set[str]) -> None:
+    """The monitors would wait 15 s before a standby takes over. They still do if the user lacks the
+    right. A server that lives only restarts."""
+    with contextlib.suppress(Refused, KeyError, ValueError):
+        fs_map = client.command("fs dump")
+        ranked = [one for fs in fs_map["filesystems"] for one in fs["mdsmap"]["info"].values()]
+        for server in fs_map["standbys"] + ranked:
+            if host_of(server["addr"]) in plug:
+                # Newer monitors ask for the confirmation if the server has a large journal.
+                gid = str(server["gid"])
+                client.command("mds fail", role_or_gid=gid, yes_i_really_mean_it=True)
+
+
 def has_started_before(client: Client, osd: Json, instant: int) -> bool:
     try:
         osd_map = client.command("osd dump", epoch=osd["up_from"])
@@ -111,7 +126,8 @@ def mark_dead(client: Client, plug: set[str], started_before: int) -> str:
         and public_addresses(one) & plug
         and has_started_before(client, one, started_before)
     ]
-    if not ids:
-        return "no OSD is left to mark dead"
-    client.command("osd down", ids=ids, definitely_dead=True)
-    return "marked dead: " + ", ".join(f"osd.{one}" for one in ids)
+    if ids:
+        client.command("osd down", ids=ids, definitely_dead=True)
+    fail_metadata_servers(client, plug)
+    marked = ", ".join(f"osd.{one}" for one in ids)
+    return f"marked dead: {marked}" if ids else "no OSD is left to mark dead"

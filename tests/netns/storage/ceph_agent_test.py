@@ -81,6 +81,7 @@ class Monitors:
             return 0, json.dumps({"modified": instant.isoformat()}).encode(), ""
         answers = {
             "report": {"osdmap_first_committed": FIRST_MAP}, "config get": "1.000000",
+            "fs dump": {"standbys": [], "filesystems": []},
             "osd dump": self.osd_map, "config-key dump": self.notes, "mon dump": {"mons": []},
             "health": {"status": "HEALTH_OK", "checks": {}}, "quorum_status": {"quorum_names": []},
         }

@@ -1,0 +1,93 @@
+"""fence_ceph against real metadata servers of CephFS."""
+
+from __future__ import annotations
+
+import time
+from typing import Any
+
+import ceph_line
+import power
+from ceph_fencing import addresses, make_key
+from check import eventually, expect, needs
+from laboratory import Lab
+from unpacked import unpacked
+
+CAPS = ["mon", "allow profile mds", "osd", "allow *", "mds", "allow *"]
+CAPS_OF_0_5 = (
+    'allow r, allow command "osd blocklist", allow command "osd down", '
+    'allow command "config-key dump" with key prefix inquest/, '
+    'allow command "config-key set" with key prefix inquest/'
+)
+# It keeps its session, as a node's mount does.
+MOUNT = """import cephfs, time
+files = cephfs.LibCephFS(conffile="/etc/ceph/ceph.conf")
+files.mount()
+files.mkdir("/isos", 0o755)
+open("/run/mounted", "w").close()
+time.sleep(3600)
+"""
+
+
+def servers(lab: Lab) -> dict[str, str]:
+    """The state of each by its name."""
+    fs_map = ceph_line.command(lab.name, "fs dump")
+    ranked: list[Any] = list(fs_map["filesystems"][0]["mdsmap"]["info"].values())
+    return {one["name"]: one["state"] for one in fs_map["standbys"] + ranked}
+
+
+def await_server(lab: Lab, name: str, state: str, seconds: int = 60) -> None:
+    eventually(
+        lambda: servers(lab).get(name) == state, f"{name} is {state}", seconds, lambda: servers(lab)
+    )
+
+
+def start_server(lab: Lab, name: str, state: str) -> None:
+    """On the node with which the name begins."""
+    entity, folder = f"mds.{name}", ceph_line.folder(lab.name)
+    (made,) = ceph_line.command(lab.name, "auth get-or-create", entity=entity, caps=CAPS)
+    (folder / f"{entity}.keyring").write_text(f"[{entity}]\nkey = {made['key']}\n")
+    command = f"{unpacked('ceph-mds')}/usr/bin/ceph-mds -f -i {name}"
+    power.launch(lab.record(), name[:2], command, f"{folder}/{entity}.out")
+    await_server(lab, name, state)
+
+
+def fence(lab: Lab, node: str, action: str, **options: str) -> None:
+    usual = {"nodename": node, "plug": ",".join(addresses(lab, node)), "action": action}
+    text = "".join(f"{name}={value}\n" for name, value in (usual | options).items())
+    lab.must("n1", "fence_ceph", text=text)
+
+
+@needs(nodes=3, vms=1, members="nobody", ceph="apart")
+def test_a_standby_replaces_the_server_of_a_fenced_node(lab: Lab) -> None:
+    def ceph(prefix: str, **arguments: Any) -> Any:
+        return ceph_line.command(lab.name, prefix, **arguments)
+
+    # So only the agent can have replaced a server.
+    ceph("config set", who="global", name="mds_beacon_grace", value="600")
+    for pool in ("names", "files"):
+        ceph("osd pool create", pool=pool, pg_num=1)
+    ceph("fs new", fs_name="isos", metadata="names", data="files")
+    start_server(lab, "n2a", "up:active")
+    start_server(lab, "n2b", "up:standby")
+    start_server(lab, "n3a", "up:standby")
+    ceph("auth caps", entity="client.admin", caps=["mon", "allow *", *CAPS[2:]])
+    lab.must("n2", "tee", "/run/mount.py", text=MOUNT)
+    power.launch(lab.record(), "n2", "/usr/bin/python3 /run/mount.py", "/var/log/mount.log")
+    eventually(lambda: lab.run("n2", "test", "-e", "/run/mounted").code == 0, "n2 mounts it", 60)
+    key, before = make_key(lab), servers(lab)
+    (old,) = ceph("auth get-or-create", entity="client.old", caps=["mon", CAPS_OF_0_5])
+    lab.kill("n2")
+    now = str(int(time.time()))
+    for action in ("off", "mark-dead", "on"):
+        fence(lab, "n2", action, username="old", key=old["key"], started_before=now)
+    expect(servers(lab) == before, f"a key without the right fences all the same: {servers(lab)}")
+
+    fence(lab, "n2", "off", key=key)
+    expect(set(servers(lab)) == {"n3a"}, f"both servers of n2 are gone: {servers(lab)}")
+    # Ceph would wait 45 s for the mount of n2, if that were not blocked.
+    await_server(lab, "n3a", "up:active", 30)
+
+    start_server(lab, "n1a", "up:standby")
+    lab.kill("n3")
+    fence(lab, "n3", "mark-dead", key=key, started_before=now)
+    await_server(lab, "n1a", "up:active", 30)
