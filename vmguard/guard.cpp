@@ -35,6 +35,7 @@ Guard::Guard(boost::asio::io_context& io, const Settings& settings, const Driver
       disk_records_(settings.run, "cannot record a guest's open disks", GuestStep::retried),
       evictions_(settings.run, "could not evict the Ceph client of an ended guest",
                  GuestStep::self_healing),
+      mapping_(settings.run, "inquest-guardd", "cannot map RBD images"),
       lanes_(io),
       writes_(settings.run, lanes_, disk_records_, log_),
       rbd_clients_(state_ / "rbd-clients", lanes_, saving_, evictions_, log_),
@@ -121,6 +122,7 @@ void Guard::receive(const wire::GuardOrder& message) {
         hypervisor_->update_from(*desired);
         names_.update_from(*desired);
         peers_.update_from(*desired);
+        foreign_watchers_.update_from(*desired);
         reconciler_.receive(*desired, read_clocks());
     } else if (const auto* lease = std::get_if<wire::LeaseUpdate>(&message)) {
         reconciler_.receive(*lease, read_clocks());

@@ -6,6 +6,7 @@
 #include "heartbeat/base/error.hpp"
 #include "heartbeat/base/service/shortage_watch.hpp"
 #include "vmguard/ceph/caps_schedule.hpp"
+#include "vmguard/ceph/rules/image_faults.hpp"
 #include "vmguard/daemon_connection.hpp"
 #include "vmguard/disk_reads.hpp"
 #include "vmguard/hook_socket.hpp"
@@ -77,6 +78,8 @@ class Guard {
     void check_health(const Tasks::HealthProbe& probe);
     void take_screenshot(const VmUuid& uuid, const std::string& name);
     void examine_images();
+    void take_images(const std::vector<ceph::ImageState>& states,
+                     const std::vector<VmUuid>& owners);
     void test_peers();
     void count_quorums(Instant now);
     void announce(const std::string& text);
@@ -95,6 +98,7 @@ class Guard {
     GuestStep screenshots_;
     GuestStep disk_records_;
     GuestStep evictions_;
+    files::FailedStep mapping_;
     StorageLanes lanes_;
     WriteWatch writes_;
     RbdClients rbd_clients_;
@@ -113,6 +117,7 @@ class Guard {
     Instant looked_at_;
     Instant images_due_;
     ceph::CapsSchedule caps_;
+    ceph::ForeignWatchers foreign_watchers_;
     std::vector<wire::VmFault> image_faults_;
     QuorumCensus census_;
     PeerTests peers_;

@@ -8,13 +8,20 @@
 #include "vmguard/life_probe.hpp"
 #include "vmguard/writes/foreign_locks.hpp"
 
+#include <algorithm>
+#include <iterator>
 #include <optional>
 
 namespace inquest::vmguard {
 namespace {
 
-std::vector<wire::VmFault> image_faults(const std::vector<Examined>& vms,
-                                        const domain::ImageFinder& find, ceph::CapsSchedule& caps) {
+struct ExaminedImages {
+    std::vector<ceph::ImageState> states;
+    std::vector<VmUuid> owners;
+};
+
+ExaminedImages ask_for_all(const std::vector<Examined>& vms, const domain::ImageFinder& find,
+                           ceph::CapsSchedule& caps) {
     std::vector<domain::RbdImage> images;
     std::vector<VmUuid> owners;
     for (const Examined& vm : vms) {
@@ -25,7 +32,7 @@ std::vector<wire::VmFault> image_faults(const std::vector<Examined>& vms,
     const std::vector<ceph::ImageState> states =
         ceph::ask_images(images, ceph::answer_timeout, caps.due(images, now));
     caps.take(states, now);
-    return ceph::image_faults(states, owners);
+    return {states, owners};
 }
 
 std::optional<SignOfLife> as_sign(const std::optional<std::string>& text) {
@@ -108,19 +115,30 @@ void Guard::examine_images() {
     lanes_.take("images",
                 [this, vms = std::move(*vms), find = hypervisor_->image_finder(), before = caps_] {
                     ceph::CapsSchedule caps = before;
-                    const std::vector<wire::VmFault> faults = service::without_shortage([&] {
+                    const ExaminedImages found = service::without_shortage([&] {
                         caps = before;
-                        return image_faults(vms, find, caps);
+                        return ask_for_all(vms, find, caps);
                     });
-                    return [this, faults, caps] {
+                    return [this, found, caps] {
                         caps_ = caps;
-                        reconciler_.examined_images(faults);
-                        images_due_ = after(read_clocks().now, ceph::examination_pause(faults));
-                        if (std::exchange(image_faults_, faults) != faults)
-                            reconciler_.repeat_preflight();
-                        act_soon();
+                        take_images(found.states, found.owners);
                     };
                 });
+}
+
+void Guard::take_images(const std::vector<ceph::ImageState>& states,
+                        const std::vector<VmUuid>& owners) {
+    const auto blocked = std::ranges::find_if(states, ceph::needs_blocked_kernel);
+    if (blocked == states.end())
+        mapping_.succeed();
+    else
+        mapping_.fail(ceph::finding_of(*blocked).line());
+    std::vector<wire::VmFault> faults = ceph::image_faults(states, owners);
+    std::ranges::copy(foreign_watchers_.take(states, owners), std::back_inserter(faults));
+    reconciler_.examined_images(faults);
+    images_due_ = after(read_clocks().now, ceph::examination_pause(faults));
+    if (std::exchange(image_faults_, faults) != faults) reconciler_.repeat_preflight();
+    act_soon();
 }
 
 /// Each peer has its own lane, so one that hangs holds up no other.

@@ -61,6 +61,7 @@ void fill(const std::vector<ImageState*>& states, const domain::CephLogin& login
         state->elsewhere = said.value("elsewhere", state->elsewhere);
         state->full_pool = said.value("full_pool", "");
         state->is_open_here = said.value("is_open_here", false);
+        state->blocked_kernel = answer.value("blocked_kernel", "");
         state->may_break_locks = answer.value("may_break_locks", true);
     }
 } catch (const json::exception&) {

@@ -66,17 +66,16 @@ std::optional<Error> flush_with(int (*flush)(int), const std::string& path) {
 
 }  // namespace
 
-std::vector<std::string> mapped_devices(const domain::Source& volume, const fs::path& root) {
-    std::vector<std::string> devices;
-    if (volume.protocol != "rbd") return devices;
+MappedImages mapped_images(const fs::path& root) {
+    MappedImages devices;
     // The folder is missing until the first image is mapped.
     std::error_code error;
     for (fs::directory_iterator entry(root / "sys/bus/rbd/devices", error), end;
          !error && entry != end; entry.increment(error)) {
         const auto value = [&](const char* file) { return sysfs_value(entry->path() / file); };
         const fs::path image = fs::path(value("pool")) / value("pool_ns") / value("name");
-        if (image == volume.name && value("current_snap") == "-")
-            devices.push_back(root / ("dev/rbd" + entry->path().filename().string()));
+        if (value("current_snap") == "-")
+            devices[image].insert(root / ("dev/rbd" + entry->path().filename().string()));
     }
     note_shortage(error.value());
     return devices;
@@ -90,7 +89,9 @@ std::optional<Error> check_unmounted(const domain::Source& volume, const fs::pat
         if (auto why = check_no_loop(volume.path, root)) return why;
         return flush_with(::fsync, volume.path);
     }
-    for (const std::string& device : mapped_devices(volume, root)) {
+    if (volume.protocol != "rbd") return std::nullopt;
+    MappedImages mapped = mapped_images(root);
+    for (const std::string& device : mapped[volume.name]) {
         if (auto why = check_device_free(device)) return why;
     }
     return std::nullopt;

@@ -8,10 +8,10 @@
 #include "vmguard/domain/disks.hpp"
 
 #include <filesystem>
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
-#include <vector>
 
 namespace inquest::proxmox {
 
@@ -23,9 +23,9 @@ using Volumes = std::set<domain::Source>;
 std::optional<Error> check_unmounted(const domain::Source& volume,
                                      const std::filesystem::path& root = "/");
 
-/// The devices through which this node has mapped an RBD image; none for other volumes.
-std::vector<std::string> mapped_devices(const domain::Source& volume,
-                                        const std::filesystem::path& root = "/");
+/// The devices through which this node has mapped RBD images, by the images' names.
+using MappedImages = std::map<std::string, std::set<std::string>>;
+MappedImages mapped_images(const std::filesystem::path& root = "/");
 
 /// The volumes that a container has had since they were last found unmounted. Its file may have
 /// lost one by then, or be unreadable. The record outlives the guard, and no boot.

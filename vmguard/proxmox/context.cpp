@@ -108,4 +108,8 @@ Surveyed Context::fresh(Instant needed, Duration patience) const {
     return tl::unexpected(seen.error.value_or(Error{"/etc/pve does not answer"}).message);
 }
 
+bool is_recent(const Context::View& view) {
+    return !view.error && boot_now() - view.read < std::chrono::seconds(3);
+}
+
 }  // namespace inquest::proxmox

@@ -3,13 +3,14 @@
 #include "heartbeat/base/files/reading.hpp"
 #include "heartbeat/base/service/clocks.hpp"
 #include "vmguard/domain/guest_names.hpp"
+#include "vmguard/proxmox/config/assessment.hpp"
 #include "vmguard/proxmox/config/boot_setting.hpp"
 #include "vmguard/proxmox/config/protection.hpp"
-#include "vmguard/proxmox/container.hpp"
-#include "vmguard/proxmox/container_leftovers.hpp"
 #include "vmguard/proxmox/container_mounts.hpp"
 #include "vmguard/proxmox/departure.hpp"
 #include "vmguard/proxmox/host_guest.hpp"
+#include "vmguard/proxmox/leftovers.hpp"
+#include "vmguard/proxmox/media.hpp"
 #include "vmguard/proxmox/originals.hpp"
 #include "vmguard/proxmox/qemu.hpp"
 #include "vmguard/proxmox/removals.hpp"
@@ -21,6 +22,7 @@
 #include "vmguard/proxmox/task.hpp"
 #include "vmguard/proxmox/user_tasks.hpp"
 
+#include <algorithm>
 #include <filesystem>
 #include <set>
 #include <sstream>
@@ -38,10 +40,6 @@ void publish_guest_names(const Survey& cluster) {
     const auto file = std::filesystem::path(domain::guest_names_folder) / domain::guest_names_file;
     if (files::read_start(file, domain::guest_names_bytes_max).value_or("") != text)
         Flags(domain::guest_names_folder).set(domain::guest_names_file, text);
-}
-
-bool is_recent(const Context::View& view) {
-    return !view.error && boot_now() - view.read < std::chrono::seconds(3);
 }
 
 /// The assertions of this node, and its VMs that have inherited the hook script: clones, restored
@@ -218,22 +216,17 @@ void Sweeper::sweep_container(const Context& context, const Survey& cluster,
         kill_container_migration(context, id);
 }
 
-/// A node without a lease does not learn that another one owns the container by now.
 void Sweeper::sweep_mappings(const Context& context) {
     using namespace std::chrono_literals;
-    const Context::View view = context.view({}, {});
-    const Survey& cluster = view.cluster;
-    // Otherwise a task that has ended could not remove its lock.
-    const bool are_locks_current = is_recent(view) && cluster.is_quorate;
+    const MappedImages mapped = mapped_images();
+    if (mapped.empty()) return since_.clear();
+    const Survey cluster = context.view({}, {}).cluster;
     for (const std::string& id : asserted_ids()) {
-        const Guest& guest = cluster.guest(id);
-        if (!guest.is_container) continue;
-        const bool has_task =
-            are_locks_current && guest.node == cluster.self && guest.settings.contains("lock");
-        const bool may_have_left =
-            !context.has_lease() || context.has_goal(id, wire::VmGoal::foreign);
-        if (lasts("mapped " + id, may_have_left && !has_task && !Container(id).runs(), 10s))
-            unmap_images(context, cluster, id);
+        const std::vector<domain::RbdImage> images = assess(cluster, id).images;
+        const bool is_mapped = std::ranges::any_of(
+            images, [&](const domain::RbdImage& image) { return mapped.contains(image.name); });
+        const bool is_unused = is_mapped && lock_if_unused(context, id);
+        if (lasts("mapped " + id, is_unused, 10s)) unmap_images(context, id, images);
     }
 }
 
@@ -253,6 +246,9 @@ void Sweeper::sweep(Context& context) {
         if (lasts("onboot " + id, is_current && has_zero_to_delete(context, cluster, id), 3s))
             secure(context, id);
         if (is_current && cluster.guest(id).is_container) sweep_container(context, cluster, id);
+        const bool is_ours = cluster.guest(id).node == cluster.self && context.desired_of(id);
+        const auto media = returned_media(cluster, is_ours ? cluster.guest(id) : Guest{});
+        if (lasts("media " + id, is_current && !media.empty(), 5s)) set_keys(cluster, id, media);
         // qm's clean-up takes seconds. One that hangs would block a move back to this node.
         const bool has_left = departed.has(id) && cluster.guest(id).node != cluster.self;
         if (lasts("departed " + id, has_left && !departures.has(id), 2min)) kill_migration(id);

@@ -33,7 +33,7 @@ void note_dead_locks(const Context& context);
 class Sweeper {
  public:
     void sweep(Context& context);
-    /// Unmaps the RBD images of containers that may have left. It can wait for Ceph but never for
+    /// Unmaps the RBD images that their guests no longer need. It can wait for Ceph but never for
     /// /etc/pve, so it needs another Sweeper and thread than `sweep`.
     void sweep_mappings(const Context& context);
 

@@ -5,6 +5,7 @@
 #include "vmguard/proxmox/config/task_record.hpp"
 #include "vmguard/proxmox/container_exits.hpp"
 #include "vmguard/proxmox/container_mounts.hpp"
+#include "vmguard/proxmox/rules/mappings.hpp"
 
 #include <doctest/doctest.h>
 
@@ -154,15 +155,50 @@ TEST_CASE("containers: an RBD image is found by pool, namespace and name, withou
         tree.write(device + "/name", "a");
         tree.write(device + "/current_snap", snapshot);
     };
-    const auto devices = [&](const char* name) {
-        return mapped_devices({.kind = Kind::network, .protocol = "rbd", .name = name}, tree.root);
-    };
-    CHECK(devices("vms/a").empty());
+    CHECK(mapped_images(tree.root).empty());
     map("0", "", "vzdump");
     map("1", "", "-");
     map("2", "blue", "-");
-    CHECK(devices("vms/a") == std::vector{tree.root + "/dev/rbd1"});
-    CHECK(devices("vms/blue/a") == std::vector{tree.root + "/dev/rbd2"});
+    CHECK(mapped_images(tree.root) == MappedImages{{"vms/a", {tree.root + "/dev/rbd1"}},
+                                                   {"vms/blue/a", {tree.root + "/dev/rbd2"}}});
+}
+
+TEST_CASE("mappings: a guest needs them for its process, its permit, its task or its lock") {
+    const wire::DesiredVm foreign{.goal = wire::VmGoal::foreign};
+    const wire::DesiredVm arriving{.goal = wire::VmGoal::arrive};
+    const Duty left{.vm = &foreign, .has_lease = true}, comes{.vm = &arriving, .has_lease = true};
+    const GuestFile elsewhere{.is_node_online = true, .is_quorate = true, .lock = "backup"};
+    const auto locked = [](const char* lock) {
+        return GuestFile{.is_here = true, .is_node_online = true, .is_quorate = true, .lock = lock};
+    };
+    GuestFile without_quorum = locked("backup");
+    without_quorum.is_quorate = false;
+    struct Row {
+        const char* why;
+        MappingUse use;
+        bool is_needed;
+    };
+    const Row rows[] = {
+        {"it runs", {.has_process = true}, true},
+        {"a start without a quorum", {.has_permit = true}, true},
+        {"a clone", {.has_task = true, .is_file_recent = true, .file = locked("")}, true},
+        {"a backup", {.is_file_recent = true, .file = locked("backup")}, true},
+        {"pct mount", {.is_file_recent = true, .file = locked("mounted")}, true},
+        {"it is stopped", {.is_file_recent = true, .file = locked("")}, false},
+        {"it is hibernated", {.is_file_recent = true, .file = locked("suspended")}, false},
+        {"a dead migration's lock", {.is_file_recent = true, .file = locked("migrate")}, false},
+        {"a lock on another node", {.is_file_recent = true, .file = elsewhere}, false},
+        {"a lock that cannot be removed", {.is_file_recent = true, .file = without_quorum}, false},
+        {"a lock in an old reading", {.file = locked("backup")}, false},
+        {"an arrival while /etc/pve is slow", {.has_task = true, .duty = comes}, true},
+        {"an arrival that has broken", {.duty = comes}, false},
+        {"a task hangs, and the guest has left", {.has_task = true, .duty = left}, false},
+        {"a task hangs, and the lease has ended", {.has_task = true}, false},
+    };
+    for (const Row& row : rows) {
+        CAPTURE(row.why);
+        CHECK(needs_mappings(row.use) == row.is_needed);
+    }
 }
 
 TEST_CASE("containers: the hook's record of a migration's start reads back") {

@@ -35,6 +35,38 @@ TEST_CASE("rbd: a finding names the data pool that is full") {
     CHECK(ceph::finding_of(state).what.starts_with("the pool data is full"));
 }
 
+TEST_CASE("rbd: a blocklisted kernel client keeps only the guests away that map an image") {
+    State state{.image = {"vms/web"}, .is = State::Is::ready, .blocked_kernel = "192.0.2.1:0/7"};
+    CHECK(ceph::image_faults({state}, {web}).empty());
+    state.image.is_mapped = true;
+    const auto faults = ceph::image_faults({state}, {web});
+    REQUIRE(faults.size() == 1);
+    CHECK(faults[0].what == wire::VmFault::What::unusable);
+    CHECK(faults[0].about.ends_with("192.0.2.1:0/7"));
+    CHECK_FALSE(ceph::veto_of({state}));
+    CHECK(ceph::is_shut_out({state}));
+}
+
+TEST_CASE("rbd: the owner reports a watcher elsewhere that lasts, unless the VM moves") {
+    using Goal = wire::VmGoal;
+    State watched{.image = {"vms/web"}, .is = State::Is::ready, .elsewhere = {"192.0.2.2"}};
+    ceph::ForeignWatchers watchers;
+    const auto found = [&](Goal goal) {
+        wire::DesiredState desired;
+        desired.vms.push_back({.uuid = web, .goal = goal});
+        watchers.update_from(desired);
+        return watchers.take({watched}, {web});
+    };
+    for (const Goal goal : {Goal::foreign, Goal::arrive, Goal::leave, Goal::leave, Goal::run})
+        CHECK(found(goal).empty());
+    CHECK(found(Goal::run).at(0).about.starts_with("192.0.2.2 has vms/web open"));
+    CHECK(found(Goal::run).at(0).what == wire::VmFault::What::unfit);
+    watched.elsewhere = {"192.0.2.3"};
+    CHECK(found(Goal::run).empty());
+    watched.image.is_shareable = true;
+    CHECK(found(Goal::run).empty());
+}
+
 TEST_CASE("rbd: the caps of a login are tested until they pass, and then once an hour") {
     const domain::RbdImage image{"vms/web", {{"username", "libvirt"}}};
     const Instant start = at(std::chrono::hours(5));

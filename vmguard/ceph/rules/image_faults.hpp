@@ -5,6 +5,7 @@
 #include "vmguard/ceph/rules/image_state.hpp"
 
 #include <chrono>
+#include <set>
 #include <vector>
 
 namespace inquest::ceph {
@@ -15,6 +16,19 @@ inline constexpr Duration answer_timeout = std::chrono::seconds(20);
 /// `owners` has the VM of each image.
 std::vector<wire::VmFault> image_faults(const std::vector<ImageState>& images,
                                         const std::vector<VmUuid>& owners);
+
+/// Finds the clients on other hosts that would veto the next start of this node's VMs.
+class ForeignWatchers {
+ public:
+    void update_from(const wire::DesiredState& desired);
+    /// Those that the examination before has found too. A migration or a tool may watch briefly.
+    std::vector<wire::VmFault> take(const std::vector<ImageState>& images,
+                                    const std::vector<VmUuid>& owners);
+
+ private:
+    std::set<VmUuid> staying_;
+    std::set<wire::VmFault> found_;
+};
 
 /// The time from an examination that has found these faults to the next one.
 Duration examination_pause(const std::vector<wire::VmFault>& faults);

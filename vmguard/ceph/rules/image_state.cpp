@@ -43,6 +43,10 @@ bool is_shut_out(const std::vector<ImageState>& images) {
     return are_ready(images) && std::any_of(images.begin(), images.end(), is_unwatched);
 }
 
+bool needs_blocked_kernel(const ImageState& state) {
+    return state.is == Is::ready && state.image.is_mapped && !state.blocked_kernel.empty();
+}
+
 domain::Defect finding_of(const ImageState& state) {
     const std::string& name = state.image.name;
     const std::string pool = name.substr(0, name.find('/'));
@@ -61,6 +65,9 @@ domain::Defect finding_of(const ImageState& state) {
         case Is::blocked: return {"Ceph blocks this node", "see `ceph osd blocklist ls`"};
         case Is::ready: break;
     }
+    if (needs_blocked_kernel(state))
+        return {"Ceph has blocklisted this kernel's client " + state.blocked_kernel,
+                "reboot this node, or free and unmap all that `rbd showmapped` lists"};
     if (state.may_break_locks) return {};
     return {"its Ceph user cannot break the lock of a dead node",
             "give it the monitor caps 'profile rbd'"};
@@ -68,7 +75,8 @@ domain::Defect finding_of(const ImageState& state) {
 
 /// A full pool is full on every node, and the guard may be denied with another key than QEMU's.
 bool fails_start(const ImageState& state) {
-    return state.is == Is::silent || state.is == Is::missing || state.is == Is::blocked;
+    return state.is == Is::silent || state.is == Is::missing || state.is == Is::blocked ||
+           needs_blocked_kernel(state);
 }
 
 }  // namespace inquest::ceph

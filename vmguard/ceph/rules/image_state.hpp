@@ -27,8 +27,9 @@ struct ImageState {
     std::vector<std::string> here{};  ///< addresses of watchers that may write
     std::vector<std::string> elsewhere{};
     bool is_open_here = false;
-    bool may_break_locks = true;  ///< also where that was not tested
-    std::string full_pool{};      ///< the image's own pool, or its data pool
+    bool may_break_locks = true;   ///< also where that was not tested
+    std::string full_pool{};       ///< the image's own pool, or its data pool
+    std::string blocked_kernel{};  ///< the address of this kernel's client, if it is blocklisted
 };
 
 /// Why the VM must not start now. The lack of a veto proves nothing. A start that is bound to fail
@@ -42,6 +43,9 @@ bool is_veto_local(std::vector<ImageState> images);
 bool is_shut_out(const std::vector<ImageState>& images);
 /// False if is_shut_out() cannot tell.
 bool are_ready(const std::vector<ImageState>& images);
+
+/// True if only the kernel's client keeps this node from using the image.
+bool needs_blocked_kernel(const ImageState& state);
 
 /// Empty if all is well.
 domain::Defect finding_of(const ImageState& state);
