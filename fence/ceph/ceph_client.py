@@ -71,6 +71,8 @@ class Client:
             self.rados = rados.Rados(name=self.name, conffile=conf or None, conf=SETTINGS | given)
             self.rados.connect()
         except rados.Error as error:
+            if hasattr(self, "rados"):
+                self.rados.shutdown()  # the bindings would keep its threads
             number = abs(error.errno or 0)
             if number == errno.ETIMEDOUT:
                 raise Refused(SILENT, number) from None

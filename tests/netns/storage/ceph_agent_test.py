@@ -139,6 +139,40 @@ class CephAgents(unittest.TestCase):
         self.assertEqual(state_after(errno.EACCES), "unknown")
         self.assertEqual(state_after(0), "ready")
 
+    def test_the_reader_ends_only_when_the_key_of_its_client_is_refused(self):
+        reads, connect = sys.modules["ceph_reads"], sys.modules["rados"].Rados().connect
+        leave = self.enterContext(mock.patch.object(reads, "leave"))
+        login = reads.Login({})
+        # librados answers ENOTSUP or ENOENT for a missing keyring, as while pmxcfs restarts.
+        for number in (errno.EACCES, 0, errno.ETIMEDOUT, errno.ENOTSUP, errno.ENOENT, errno.EACCES):
+            leave.assert_not_called()
+            connect.side_effect = OSError(number, "") if number else None
+            login.connect()
+        leave.assert_called_once()
+
+    def test_the_reader_ends_only_when_its_keyring_has_changed(self):
+        reads = sys.modules["ceph_reads"]
+        contents = [OSError(), b"old", OSError(), b"old", b"new"]
+        with (
+            mock.patch.object(reads, "leave", side_effect=SystemExit),
+            mock.patch.object(Path, "read_bytes", side_effect=contents) as read,
+            mock.patch("time.sleep"),
+            self.assertRaises(SystemExit),
+        ):
+            reads.end_with_key("keyring")
+        self.assertEqual(read.call_count, len(contents))
+
+    def test_a_new_key_has_the_new_cipher_if_the_monitors_and_this_host_have_it(self):
+        old, new = {"name": "aes", "value": 1}, {"name": "aes256k", "value": 2}
+        client = mock.Mock()
+        for allowed, option, wanted in (
+            ([old, new], "false", "aes256k"), ([old, new], None, None), ([old], "false", None),
+            (None, "false", None),
+        ):
+            client.command.return_value = {"auth_allowed_ciphers": allowed} if allowed else {}
+            client.rados.conf_get.return_value = option
+            self.assertEqual(self.asker.new_key_type(client).get("key_type"), wanted)
+
     def test_the_first_remaining_monitor_calls_the_election(self):
         self.assertTrue(self.calls_election(mon_status()))
         second = mon_status(rank=1, state="peon")
