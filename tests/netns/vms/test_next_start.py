@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import re
+
 import proxmox
 from check import ask, eventually, expect, needs
 from guests import await_boot, start_guarded
@@ -15,6 +17,16 @@ hookscript: local:snippets/own
 ide0: local:101/vm-101-cloudinit.raw,media=cdrom
 ide2: local:iso/tools.iso,media=cdrom
 """
+#: `files` is mounted, and `late` is not yet. Stopping the file server makes `files` silent.
+STORAGES = """
+dir: files\n\tpath /run/files\n\tcontent iso\n\tshared 1\n\tis_mountpoint 1\n
+dir: late\n\tpath /run/late\n\tcontent iso\n\tshared 1\n\tis_mountpoint 1\n
+dir: sound\n\tpath /run/served\n\tcontent iso\n\tshared 1\n\tis_mountpoint 1
+"""
+SERVE = """mkdir -p /run/served/template/iso /run/files /run/late
+truncate -s 1M /run/served/template/iso/a.iso /run/served/template/iso/gone.iso
+setsid bindfs -f /run/served /run/files </dev/null >/dev/null 2>&1 & echo $! >/run/files.pid
+until [ -e /run/files/template ]; do sleep 0.05; done"""
 #: Each key is the name that the event gives to its medium.
 MEDIA = {
     "/run/gone.iso": "type='file'><source file='/run/gone.iso'/><target dev='hda'/>",
@@ -57,6 +69,33 @@ def test_proxmox_waits_for_snippets_and_not_for_a_medium(lab: Lab) -> None:
 
     lab.must("n1", "qm", "set", "101", "--cores", "4096")
     await_words(lab, "n2", "doctor", "it has 4096 processors")
+
+
+@needs(nodes=2, vms=1, proxmox=True, members="ledger", on_request=True)
+def test_proxmox_gets_back_a_medium_that_was_only_out_of_reach(lab: Lab) -> None:
+    lab.must("n1", "sh", "-ec", SERVE)
+    lab.must("n1", "tee", "-a", "/etc/pve/storage.cfg", text=STORAGES)
+    silent, unmounted = "ide0: files:iso/a.iso,media=cdrom\n", "ide1: late:iso/a.iso,media=cdrom\n"
+    file = proxmox.file_of(lab.name, "vm1")
+    file.write_text(f"{file.read_text()}{silent}{unmounted}ide2: sound:iso/gone.iso,media=cdrom\n")
+    lab.must("n1", "inquest", "vm", "guard", "101")
+    lab.must("n1", "sh", "-ec", "rm /run/served/*/iso/gone.iso; kill -STOP $(cat /run/files.pid)")
+
+    def await_media(current: list[str], pending: list[str]) -> None:
+        def found() -> list[list[str]]:
+            parts = file.read_text().partition("[PENDING]")[::2]
+            return [sorted(re.findall(r"ide\d: \w+:iso.*\n", part)) for part in parts]
+
+        eventually(lambda: found() == [current, pending], f"{current}, {pending}", 60, found)
+
+    try:
+        lab.run("n1", "inquest", "vm", "start", "101", "--timeout", "2s")
+        await_boot(lab, "vm1", 1)
+        await_media([], [silent, unmounted])
+    finally:
+        lab.must("n1", "sh", "-ec", "kill -CONT $(cat /run/files.pid)")
+    lab.must("n1", "mount", "--bind", "/run/served", "/run/late")
+    await_media([silent, unmounted], [])
 
 
 @needs(nodes=2, vms=1, members="ledger", on_request=True)
