@@ -225,6 +225,7 @@ std::vector<DowntimeMeter::Change> DowntimeMeter::update_from(const ClusterState
         }
         if (auto change = on_running(state, vm, record, now)) {
             change->new_node = name_of(state, runner);
+            if (change->cause == "storage") change->is_exact = false;
             changes.push_back(std::move(*change));
         }
         fresh.phase = Phase::up;

@@ -30,8 +30,10 @@ class DowntimeMeter {
         /// `node`, `crash`, `health`, `storage`, `network`, `start`, `unknown`; planned: `move`,
         /// `pause`, `user`.
         std::string_view cause;
-        Duration length{};     ///< so far; zero at the end if the VM has run all the time
-        bool is_exact = true;  ///< false: it ended while this node was not watching
+        Duration length{};  ///< so far; zero at the end if the VM has run all the time
+        /// False: it ended while this node was not watching, or its guard took some seconds to
+        /// trust its storage again.
+        bool is_exact = true;
         std::string new_node;  ///< with `running`
         VmUuid uuid{};
     };

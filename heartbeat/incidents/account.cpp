@@ -214,7 +214,9 @@ std::vector<Downtime> Account::downtimes() const {
             if (next != states.end()) one.end = next->since;
             if (one.end && next->state == "running") one.new_node = place_at(vm, *one.end);
             const Gap* gap = gap_at(one.begin);
-            one.is_exact = gap == nullptr || one.end.value_or(now_) < gap->end;
+            // A guard reports that a storage answers again only when that has held for a while.
+            one.is_exact = (gap == nullptr || one.end.value_or(now_) < gap->end) &&
+                           (one.cause != "storage" || !one.end);
         }
     }
     std::ranges::stable_sort(all, {}, &Downtime::begin);

@@ -178,6 +178,14 @@ TEST_CASE("account: a VM that was stopped before a gap is not down in it") {
     CHECK(night.availability().down == 0s);
 }
 
+TEST_CASE("account: the downtime for a storage is a bound, since its end is reported late") {
+    Night night;
+    night.web = {1, "web", "storage", zero + 100s};
+    night.survey(101s);
+    night.run_web(154s, "n2");
+    CHECK(night.headlines().at(0).starts_with("web was down for up to 54s"));
+}
+
 TEST_CASE("account: a part that returns while all nodes are off has only a bound") {
     Night night;
     night.parts = {{Kind::part, "the switch of lan-b (sw-b)", "down", "", zero + 50s}};
