@@ -243,6 +243,19 @@ TEST_SUITE("core.bond_rule") {
         }
     }
 
+    TEST_CASE("a primary leg is left again while it is bad, and kept once it is repaired") {
+        ProbingHost host;
+        for (int i = 0; i < 5; ++i) {
+            host.bond.active = "eth0";
+            CHECK(host.loses({20, 20, 0}).changes_in(18s) == 1);
+            CHECK(host.loses({0, 20, 0}).changes_in(i % 2 == 0 ? 2s : 30s) == 0);
+        }
+        CHECK(host.loses({}).changes_in(10min) == 0);
+        CHECK(host.bond.active == "eth1");
+        host.bond.active = "eth0";
+        CHECK(host.changes_in(10min) == 0);
+    }
+
     TEST_CASE("a change is judged only after the kernel has answered") {
         Host host;
         CHECK(host.sees("ssf").changes_in(2s) == 1);
