@@ -12,6 +12,11 @@ from shell import need, run
 from unpacked import unpacked
 
 HOME = "/var/log/root"  # of the node's root, since /root is this machine's
+# Root's shell greets, on both streams, and does not end its line.
+SHELL = """#!/bin/sh
+printf '{ Welcome\\nto this node'; echo 'warning: keep out' >&2
+exec /bin/sh "$@"
+"""
 CONFIG = f"""HostKey {HOME}/.ssh/host_key
 KexAlgorithms curve25519-sha256
 PasswordAuthentication no
@@ -22,7 +27,7 @@ StrictModes no
 START = f"""mount -t tmpfs tmpfs /etc/ssh
 cat >/etc/ssh/sshd_config
 echo "Port $1" | tee /etc/ssh/ssh_config >>/etc/ssh/sshd_config
-sed -i 's|^root:.*|root:x:0:0::{HOME}:/bin/sh|' /etc/passwd
+sed -i 's|^root:.*|root:x:0:0::{HOME}:{HOME}/.ssh/shell|' /etc/passwd
 sed -i 's|^root:[^:]*|root:*|' /etc/shadow
 grep -q ^sshd: /etc/passwd || echo sshd:x:64022:65534::/run/sshd:/bin/false >>/etc/passwd
 for part in session auth; do
@@ -51,6 +56,8 @@ class Sshd:
         for node in self.nodes:
             self._new_key(node, "host_key")
             self.file(node, "authorized_keys").write_text(admitted)
+            self.file(node, "shell").write_text(SHELL)
+            self.file(node, "shell").chmod(0o755)
         if known:
             self.publish_host_keys()
         each(self.nodes, self.start)

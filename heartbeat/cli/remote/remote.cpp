@@ -1,5 +1,6 @@
 #include "heartbeat/cli/remote/remote.hpp"
 
+#include "heartbeat/cli/client/conversation.hpp"
 #include "heartbeat/cli/remote/login.hpp"
 #include "heartbeat/cli/remote/process.hpp"
 #include "heartbeat/cli/text/reply.hpp"
@@ -13,6 +14,30 @@ namespace {
 
 constexpr int exit_not_found = 127;
 constexpr int exit_of_ssh = 255;
+/// Root's shell may print a greeting. This word ends it, on both streams.
+constexpr const char* start_mark = "inquest-command-starts";
+
+LineReader after_mark(const LineReader& reader) {
+    return [reader, has_started = false](std::string_view line) mutable {
+        if (has_started && reader) reader(line);
+        has_started = has_started || line.ends_with(start_mark);
+    };
+}
+
+Result<Outcome> run_over_ssh(const Words& login, Call call) {
+    const char* script = R"(echo "$0"; echo "$0" >&2; exec "$@")";
+    call.words.insert(call.words.begin(), {"sh", "-c", script, start_mark});
+    call.words = ssh_words({}, login, call.words);
+    call.on_output = after_mark(call.on_output);
+    call.on_errors = after_mark(call.on_errors);
+    return run_process(call).map([](Outcome outcome) {
+        for (std::string* text : {&outcome.output, &outcome.errors}) {
+            if (const std::size_t mark = text->find(start_mark); mark != std::string::npos)
+                text->erase(0, text->find('\n', mark) + 1);
+        }
+        return outcome;
+    });
+}
 
 tl::expected<Words, Failure> words_for(const Host& host, const Words& options, const Words& words) {
     if (host.is_local) return words;
@@ -42,6 +67,11 @@ std::optional<Failure> failure_of(const Host& host, const Words& words, const Re
                      "see whether it still runs there, then run the command again"}}};
 }
 
+wire::Exit known_exit(int exit) {
+    const bool is_known = exit <= static_cast<int>(wire::Exit::not_permitted);
+    return is_known ? static_cast<wire::Exit>(exit) : wire::Exit::failed;
+}
+
 }  // namespace
 
 std::string Outcome::last_line() const {
@@ -58,11 +88,9 @@ std::optional<Failure> connect(const Host& host) {
 }
 
 tl::expected<Outcome, Failure> run(const Host& host, const Call& call) {
-    const auto words = words_for(host, {}, call.words);
-    if (!words) return tl::unexpected(words.error());
-    Call wrapped = call;
-    wrapped.words = *words;
-    Result<Outcome> outcome = run_process(wrapped);
+    const auto login = host.is_local ? Words{} : find_login(host);
+    if (!login) return tl::unexpected(login.error());
+    Result<Outcome> outcome = host.is_local ? run_process(call) : run_over_ssh(*login, call);
     const Result<int> exit = outcome.map([](const Outcome& ended) { return ended.exit; });
     if (const auto failure = failure_of(host, call.words, exit)) return tl::unexpected(*failure);
     return std::move(*outcome);
@@ -79,12 +107,19 @@ tl::expected<std::string, wire::ErrorReply> output_on(const Host& host, const Ca
 tl::expected<wire::Exit, Failure> run_attached(const Host& host, const Words& words, int output) {
     // Without -n, ssh would use up the input of the script that runs this command.
     const bool may_ask = is_at_terminal() && ::isatty(output) == 1;
+    // A script may read the result.
+    if (!may_ask && output == STDOUT_FILENO) {
+        const Call call{.words = words,
+                        .timeout = std::chrono::hours(24),
+                        .on_output = [](std::string_view line) { print(std::string(line) + "\n"); },
+                        .on_errors = [](std::string_view line) { say(std::string(line) + "\n"); }};
+        return run(host, call).map([](const Outcome& ended) { return known_exit(ended.exit); });
+    }
     const auto wrapped = words_for(host, {may_ask ? "-oRequestTTY=yes" : "-n"}, words);
     if (!wrapped) return tl::unexpected(wrapped.error());
     const Result<int> exit = run_process_on(*wrapped, {.output = output});
     if (const auto failure = failure_of(host, words, exit)) return tl::unexpected(*failure);
-    const bool is_known = *exit <= static_cast<int>(wire::Exit::not_permitted);
-    return is_known ? static_cast<wire::Exit>(*exit) : wire::Exit::failed;
+    return known_exit(*exit);
 }
 
 Words inquest_words(const Host& host, const Command& command, const Words& arguments) {
