@@ -56,7 +56,7 @@ std::optional<PowerOff> confirmed_power_off(const ClusterState& state,
     return std::nullopt;
 }
 
-/// A witness has no Ceph.
+/// A witness may lack the key of Ceph.
 bool may_run_all(const AgreedMember& member, const DeviceList& devices) {
     return member.role != Role::witness && std::ranges::all_of(devices, [&](const auto* device) {
                return may_run_device(*device, member.id);
@@ -120,8 +120,11 @@ void CephRecovery::elect(const AgreedMember& member, const Context& context, Ste
     peer.elected_for = member.incarnation;
     peer.next_election = context.now + election_pause;
     for (const FenceDevice* device : ceph_devices_of(state, member)) {
-        if (may_run_all(*state.member(self_), {device}))
-            out.run(DeviceCommand::Action::elect, *device, member);
+        // It acts only on this host, and needs no login. So it also runs outside `run_by`: a
+        // witness may have an OSD, which would wait for the lost monitor.
+        FenceDevice keyless = *device;
+        keyless.secrets.clear();
+        out.run(DeviceCommand::Action::elect, keyless, member);
     }
 }
 

@@ -52,12 +52,15 @@ def wanted(lab: Lab, levels: list[str], device: str = "") -> str:
     return shown.replace("\n[[node]]\n", f"\n{device}\n[[node]]\n", 1)
 
 
-def fence_by(lab: Lab, *levels: str) -> None:
-    key, nodes = make_key(lab), lab.record().plan.node_names()
+def fence_by(lab: Lab, *levels: str, run_by: list[str] | None = None) -> None:
+    """Only the nodes of `run_by` get the key; by default all."""
+    key, nodes = make_key(lab), run_by or lab.record().plan.node_names()
     for node in nodes:
         lab.must(node, "install", "-d", "-m", "0700", "/etc/inquest/fence")
         lab.write(node, "fence/ceph", f"key={key}\n")
-    lab.write("n1", "wanted.toml", wanted(lab, list(levels)))
+    agent = 'agent = "fence_ceph"\n'
+    runners = f"run_by = {json.dumps(run_by)}\n" if run_by else ""
+    lab.write("n1", "wanted.toml", wanted(lab, list(levels)).replace(agent, agent + runners))
     lab.must("n1", "inquest", "config", "push", "/etc/inquest/wanted.toml")
     if any("ceph" in level for level in levels):
         uses = "inquest/client.inquest/uses/"
@@ -69,10 +72,10 @@ def fence_by(lab: Lab, *levels: str) -> None:
 
 
 def await_ready(lab: Lab) -> None:
-    """Until every node takes VMs, which it does only once it is unfenced."""
+    """Until every host takes VMs, which it does only once it is unfenced."""
 
     def rooms() -> list[dict[str, object]]:
-        return list(ask(lab, "n1", "capacity")["rooms"])
+        return [one for one in ask(lab, "n1", "capacity")["rooms"] if one["role"] != "witness"]
 
     eventually(lambda: all(one["ready"] for one in rooms()), "all nodes take VMs", 180, rooms)
 

@@ -1,17 +1,22 @@
-"""A real corosync in the nodes of a lab, and what its log says."""
+"""A real corosync in the nodes of a lab, its QDevice, and what its log says."""
 
 from __future__ import annotations
 
 import datetime
 import re
+import shutil
+import signal
 import time
 from pathlib import Path as FilePath
 
+import hypervisor
 import power
+import proxmox
 from check import eventually
 from laboratory import Lab
 from plan import Plan, number
 from shell import need
+from unpacked import unpacked
 
 WHOLE_BOUND = 120.0
 CONFIGURATION = """\
@@ -37,6 +42,19 @@ logging {{
   logfile: /var/log/{log}.log
   timestamp: hires
 }}
+"""
+PROVIDER = "  provider: corosync_votequorum\n"
+# As pvecm writes it for an even number of nodes, but without TLS.
+QDEVICE = """\
+  device {{
+    model: net
+    net {{
+      algorithm: ffsplit
+      host: {}
+      tls: off
+    }}
+    votes: 1
+  }}
 """
 
 
@@ -101,3 +119,46 @@ def membership_changes(lab: Lab, since: float) -> int:
     """Of the node that has seen most. A lost token counts even if the same members return."""
     nodes = lab.record().plan.node_names()
     return max(len(times_of(lab, node, "A new membership", since)) for node in nodes)
+
+
+def add_qdevice(lab: Lab, hosts: list[str], arbiter: str) -> None:
+    """Leaves only `hosts` in the stand-in's cluster, which then follows a real corosync, with the
+    QDevice that `pvecm qdevice setup` adds. `arbiter` becomes a machine without Proxmox VE."""
+    record, files = lab.record(), proxmox.store(lab.name)
+    path = record.plan.path_list()[0]
+    device = QDEVICE.format(record.plan.address(arbiter, path))
+    conf = configuration(Plan(nodes=len(hosts), paths=1))
+    for program in ("inquest-guardd", "qmeventd", "pve-ha-lrm"):
+        hypervisor.send(record, arbiter, program, signal.SIGKILL)
+    for node in (*hosts, arbiter):
+        hypervisor.end(record, node)
+    lab.must(arbiter, "sh", "-ec", "umount -lc /etc/pve; rmdir /etc/pve")
+    shutil.rmtree(files / "nodes" / arbiter)
+    (files / "corosync.conf").write_text(conf.replace(PROVIDER, PROVIDER + device))
+    start_qnetd(lab, arbiter)
+    for node in hosts:
+        proxmox.start(record, node)
+        start_with_qdevice(lab, node)
+
+
+def start_qnetd(lab: Lab, node: str) -> None:
+    lab.must(node, "mkdir", "-p", "/run/corosync-qnetd")
+    program = f"{unpacked('corosync-qnetd')}/usr/bin/corosync-qnetd"
+    power.launch(lab.record(), node, f"{program} -f -s off", "/var/log/qnetd.log")
+
+
+def start_with_qdevice(lab: Lab, node: str) -> None:
+    """Also after each boot of the node."""
+    start(lab, node, (proxmox.store(lab.name) / "corosync.conf").read_text())
+    eventually(lambda: lab.run(node, "corosync-cmapctl", "quorum").code == 0, "corosync answers")
+    lab.must(node, "mkdir", "-p", "/run/corosync-qdevice")
+    program = f"{unpacked('corosync-qdevice')}/usr/sbin/corosync-qdevice"
+    power.launch(lab.record(), node, f"{program} -f", "/var/log/qdevice.log")
+
+
+def await_votes(lab: Lab, node: str, votes: int) -> None:
+    def said() -> str:
+        return lab.run(node, "corosync-quorumtool", "-s").out
+
+    wanted = rf"Total votes:\s+{votes}\b"
+    eventually(lambda: re.search(wanted, said()), f"{node} has {votes} votes", WHOLE_BOUND, said)

@@ -30,6 +30,7 @@ struct Survivor {
     explicit Survivor(int self = 1, std::vector<MemberId> run_by = {}) : recovery(id(self)) {
         FenceDevice ceph{.name = "ceph", .agent = "fence_ceph", .proves = FenceProof::storage};
         ceph.plugs = {{id(3), "192.0.2.3"}};
+        ceph.secrets = "ceph";
         ceph.run_by = std::move(run_by);
         told().accept(FenceDeviceSet{ceph});
         told().accept(FencePlanSet{id(3), plan({"bmc-n3+ceph", "pdu-a+pdu-b", "ceph", "self"})});
@@ -120,6 +121,12 @@ TEST_CASE("ceph recovery: a node that flaps and then dies gets its election when
     CHECK(node.step().empty());
 }
 
+TEST_CASE("ceph recovery: a member without the device's key frees its own OSDs too") {
+    Survivor node(1, {id(2)});
+    REQUIRE(node.miss() == "elect");
+    CHECK(node.last.at("ceph").device.secrets.empty());
+}
+
 TEST_CASE("ceph recovery: who calls no election") {
     Survivor node;
     SUBCASE("a disarmed cluster") { node.told().accept(ArmedSet{Armed::no}); }
@@ -127,7 +134,6 @@ TEST_CASE("ceph recovery: who calls no election") {
         node.recovery = fencing::CephRecovery(id(1));
     }
     SUBCASE("a plan without Ceph") { node.told().accept(FencePlanSet{id(3), plan({"bmc-n3"})}); }
-    SUBCASE("a member that may not run the device") { node = Survivor(1, {id(2)}); }
     CHECK(node.miss().empty());
 }
 
