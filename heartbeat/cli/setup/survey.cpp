@@ -5,6 +5,8 @@
 #include "heartbeat/cli/commands/migration_host.hpp"
 #include "heartbeat/cli/commands/notify.hpp"
 #include "heartbeat/cli/setup/plan/facts.hpp"
+#include "heartbeat/cli/setup/steps/bmc_login.hpp"
+#include "heartbeat/cli/setup/steps/fence_passwords.hpp"
 #include "heartbeat/cli/setup/steps/lease_choice.hpp"
 #include "heartbeat/cli/setup/steps/leg_paths.hpp"
 #include "heartbeat/cli/setup/steps/node_facts.hpp"
@@ -103,8 +105,10 @@ void add_machine(Facts& facts) {
     facts.corosync_wait_ms =
         proxmox::corosync_wait(proxmox_cluster()).current / std::chrono::milliseconds(1);
     facts.can_notify_proxmox = can_notify_proxmox();
-    if (::access("/usr/sbin/fence_ipmilan", X_OK) != 0)
-        facts.missing_packages.emplace_back("fence-agents");
+    if (!has_agent(ipmi_agent)) {
+        const std::set packages{package_of_agent(ipmi_agent), package_of_agent(redfish_agent)};
+        facts.missing_packages.assign(packages.begin(), packages.end());
+    }
     if (::access("/usr/bin/ipmitool", X_OK) != 0) facts.missing_packages.emplace_back("ipmitool");
 }
 

@@ -1,5 +1,7 @@
 #include "heartbeat/cli/setup/steps/fence_passwords.hpp"
 
+#include "heartbeat/base/files/reading.hpp"
+#include "heartbeat/base/numbers.hpp"
 #include "heartbeat/cli/setup/steps/bmc_login.hpp"
 #include "heartbeat/cli/setup/steps/steps.hpp"
 #include "heartbeat/config/ceph_device.hpp"
@@ -14,6 +16,11 @@ namespace inquest::cli::setup {
 bool has_agent(const std::string& agent) {
     if (agent == config::ceph_agent) return std::filesystem::exists("/usr/bin/ceph");
     return std::filesystem::exists("/usr/sbin/" + agent);
+}
+
+std::string package_of_agent(const std::string& agent, const std::string& version_file) {
+    const auto release = leading_number<unsigned>(files::read_start(version_file).value_or(""));
+    return release >= 13U ? "fence-agents-" + agent.substr(agent.find('_') + 1) : "fence-agents";
 }
 
 std::filesystem::path secrets_file(const Session& session, const FenceDevice& device) {

@@ -12,6 +12,9 @@ namespace inquest::cli::setup {
 inline constexpr const char* common_secrets = "bmc";
 
 bool has_agent(const std::string& agent);
+/// From Debian 13 on each agent has its own package, and `fence-agents` installs gigabytes.
+std::string package_of_agent(const std::string& agent,
+                             const std::string& version_file = "/etc/debian_version");
 bool is_bmc(const FenceDevice& device);
 /// Beside a witness the wizard lists the nodes that run its devices; a new node adds itself.
 bool is_left_out(const FenceDevice& device, const config::HostConfig& host);

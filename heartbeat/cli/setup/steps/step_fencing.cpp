@@ -73,7 +73,8 @@ tl::expected<Reported, Error> test_answered_bmc(const Session& session, const Ag
         if (is_shared)
             return tl::unexpected(Error{"only Redfish can select one of this BMC's machines"});
         if (!has_agent(ipmi_agent))
-            stop("fence_ipmilan is not installed", "run `apt install fence-agents ipmitool`");
+            stop("fence_ipmilan is not installed",
+                 "run `apt install " + package_of_agent(ipmi_agent) + " ipmitool`");
         return test_login(session, device, self, DeviceOrigin::typed);
     }
     device.agent = redfish_agent;
