@@ -21,18 +21,14 @@ namespace {
 using namespace std::chrono_literals;
 using CephAnswer = decltype(ceph::ask_cluster({}, {}));
 
-domain::CephLogin login_of(const Command& command, const FenceDevice& device) {
-    domain::CephLogin login{{"username", "inquest"}};
-    for (const FenceOption& option : device.options) login[option.name] = option.value;
-    if (device.secrets.empty()) return login;
-    std::istringstream lines(
-        files::read_start(command.etc / "fence" / device.secrets, 1 << 14).value_or(""));
-    for (std::string line; std::getline(lines >> std::ws, line);) {
-        line.erase(line.find_last_not_of(" \t\r") + 1);
-        const auto [name, value] = split_assignment(without_byte_order_mark(line));
-        if (!name.empty()) login[std::string(name)] = value;
-    }
-    return login;
+api::Check unreachable(const Command& command, const ceph::Failure& failure,
+                       const FenceDevice* device) {
+    api::Check check{"Ceph", device == nullptr ? api::Check::warning : api::Check::failed,
+                     failure.why, "see `ceph status`"};
+    if (device != nullptr && !device->secrets.empty() && !failure.is_silence)
+        check.remedy = "if the key has changed, run `inquest setup`, or put the new key into " +
+                       (command.etc / "fence" / device->secrets).string();
+    return std::move(check).coded("ceph-unreachable");
 }
 
 /// Calls `take` with each cluster's answer, its device or nullptr, the agreed state and this node.
@@ -49,7 +45,7 @@ void ask_clusters(const Command& command, Duration patience, Take take) {
         if (device.agent != config::ceph_agent) continue;
         has_device = true;
         if (may_run_device(device, self->id) || !config::plug_addresses(device, self->id).empty())
-            take(ceph::ask_cluster(login_of(command, device), patience), &device, *state, *self);
+            take(ceph::ask_cluster(ceph_login(command, device), patience), &device, *state, *self);
     }
     if (has_device || !has_ceph_configuration()) return;
     const auto cluster = ceph::ask_cluster({}, patience);
@@ -65,15 +61,32 @@ bool has_ceph_configuration() {
     return std::filesystem::exists(std::filesystem::symlink_status("/etc/ceph/ceph.conf", ignored));
 }
 
+domain::CephLogin ceph_secrets(const Command& command, const FenceDevice& device) {
+    domain::CephLogin secrets;
+    if (device.secrets.empty()) return secrets;
+    std::istringstream lines(
+        files::read_start(command.etc / "fence" / device.secrets, 1 << 14).value_or(""));
+    for (std::string line; std::getline(lines >> std::ws, line);) {
+        line.erase(line.find_last_not_of(" \t\r") + 1);
+        const auto [name, value] = split_assignment(without_byte_order_mark(line));
+        if (!name.empty()) secrets[std::string(name)] = value;
+    }
+    return secrets;
+}
+
+domain::CephLogin ceph_login(const Command& command, const FenceDevice& device) {
+    domain::CephLogin login = ceph_secrets(command, device);
+    for (const FenceOption& option : device.options) login.emplace(option.name, option.value);
+    login.emplace("username", "inquest");
+    return login;
+}
+
 void add_ceph_checks(const Command& command, api::Checks& checks) {
     ask_clusters(command, 10s,
                  [&](const CephAnswer& cluster, const FenceDevice* device,
                      const ClusterState& state, const AgreedMember& self) {
                      if (!cluster)
-                         return checks.push_back(api::Check{
-                             "Ceph", device == nullptr ? api::Check::warning : api::Check::failed,
-                             cluster.error().why, "see `ceph status`"}
-                                                     .coded("ceph-unreachable"));
+                         return checks.push_back(unreachable(command, cluster.error(), device));
                      for (const api::Check& check : ceph_checks(*cluster, device, state, self))
                          checks.push_back(check);
                      for (const api::Check& check : storage_detour_checks(state, cluster->servers))

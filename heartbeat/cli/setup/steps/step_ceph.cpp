@@ -1,6 +1,5 @@
 // Makes Ceph's blocklist a fence device for this node. It blocks nothing.
 #include "heartbeat/cli/commands/ceph_host.hpp"
-#include "heartbeat/cli/setup/steps/bmc_login.hpp"
 #include "heartbeat/cli/setup/steps/fence_passwords.hpp"
 #include "heartbeat/cli/setup/steps/steps.hpp"
 #include "heartbeat/config/ceph_device.hpp"
@@ -38,11 +37,20 @@ FenceDevice new_device(const ceph::Cluster& ceph, const ClusterState& state) {
     return device;
 }
 
+/// Fetches the key unless the stored one works.
 void store_key(const Session& session, const FenceDevice& device) {
-    const std::string user = option_of(device, "username", "inquest");
+    const domain::CephLogin login = ceph_login(session.command, device);
+    const bool is_stored = std::filesystem::exists(secrets_file(session, device));
+    if (is_stored && ceph::ask_cluster(login, ceph_timeout)) return;
+    const std::string& user = login.at("username");
     const auto key = ceph::fence_key(user, ceph_timeout);
     if (!key) stop(key.error().why, "see fence_ceph(8) for the caps of client." + user);
-    write_secrets(session, device.secrets, "key=" + *key + "\n");
+    domain::CephLogin secrets = ceph_secrets(session.command, device);
+    secrets["key"] = *key;
+    std::string text;
+    for (const auto& [name, value] : secrets) text += fmt::format("{}={}\n", name, value);
+    write_secrets(session, device.secrets, text);
+    if (is_stored) tell("Fetched the key of client." + user + " again.");
 }
 
 void add_plug(FenceDevice& device, const ceph::Cluster& ceph, const ClusterState& state,
@@ -132,8 +140,7 @@ void set_up_ceph(const Session& session) {
         return state.device(ceph_device) ? *state.device(ceph_device) : new_device(*ceph, state);
     };
     if (current().covers.empty()) return tell("SKIPPED: Ceph has no pool for RBD.");
-    if (!std::filesystem::exists(session.command.etc / "fence" / ceph_device))
-        store_key(session, current());
+    store_key(session, current());
     // Another node's wizard may have added its plug meanwhile.
     FenceDevice device = current();
     add_plug(device, *ceph, state, self);
