@@ -8,6 +8,9 @@ $b mount -t devtmpfs devtmpfs /dev
 $b mkdir -p /dev/pts /dev/shm
 $b mount -t devpts devpts /dev/pts
 $b mount -t tmpfs tmpfs /dev/shm
+# As udev does. ipmitool reads a password through them.
+$b ln -s /proc/self/fd /dev/fd
+$b ln -s fd/0 /dev/stdin
 
 while read -r module; do
     # shellcheck disable=SC2086  # the options of a module are words of their own
