@@ -75,13 +75,16 @@ def command(lab: str, prefix: str, given: str = "", **arguments: object) -> Any:
     return json.loads(output) if output.strip() else None
 
 
-def make_image(lab: str, guest: str, image: str, content: bytes, size: int) -> None:
+def make_image(lab: str, guest: str, image: str, content: bytes, size: int, start: int = 0) -> None:
+    """The guest ticks from byte `start` on."""
     rbd = importlib.import_module("rbd")
     with line(lab).open_ioctx(POOL) as pool:
         rbd.RBD().create(pool, image, size)
         with rbd.Image(pool, image) as opened:
             opened.write(content, 0)
-            (folder(lab) / f"{guest}.object").write_text(f"{opened.block_name_prefix()}.{0:016x}")
+            number, offset = divmod(start, opened.stat()["obj_size"])
+            place = f"{opened.block_name_prefix()}.{number:016x} {offset}"
+            (folder(lab) / f"{guest}.object").write_text(place)
 
 
 def image_start(lab: str, guest: str, size: int) -> bytes:
@@ -89,5 +92,6 @@ def image_start(lab: str, guest: str, size: int) -> bytes:
     name = folder(lab) / f"{guest}.object"
     if not name.exists():
         return b""
+    holder, offset = name.read_text().split()
     with line(lab).open_ioctx(POOL) as pool:
-        return bytes(pool.read(name.read_text(), size)).ljust(size, b"\0")
+        return bytes(pool.read(holder, size, int(offset))).ljust(size, b"\0")

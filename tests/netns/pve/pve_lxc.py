@@ -16,6 +16,7 @@ import time
 from collections.abc import Iterator
 from pathlib import Path
 
+import pve_rbd
 from pve_node import Refused, conf_file, load
 from pve_power import Options, need_quorum, run_hook
 
@@ -74,10 +75,15 @@ def image_of(conf: Options) -> Path:
     return Path("/run/lab/volumes/images", conf["rootfs"].split(",")[0].partition(":")[2])
 
 
+def guest_of(conf: Options) -> str:
+    """The volume vm-101-disk-0 is that of vm1."""
+    return f"vm{int(image_of(conf).name.split('-')[1]) - 100}"
+
+
 @contextlib.contextmanager
-def mounted(conf: Options) -> Iterator[None]:
+def mounted(conf: Options) -> Iterator[str]:
     """Shows a loop device in the node's /sys/block, which ends with this process at the latest. A
-    real one would show on all nodes, since they share a kernel."""
+    real one would show on all nodes, since they share a kernel. Yields the disk of its guest."""
     if not image_of(conf).exists():
         raise Refused(f"volume '{conf['rootfs']}' does not exist")
     with tempfile.TemporaryDirectory() as device:
@@ -86,7 +92,7 @@ def mounted(conf: Options) -> Iterator[None]:
         entry = Path(f"/sys/block/loop{os.getpid()}")
         entry.unlink(missing_ok=True)
         entry.symlink_to(f"/proc/{os.getpid()}/fd/{os.open(device, os.O_RDONLY)}")
-        yield
+        yield f"/run/lab/disks/{guest_of(conf)}"
         entry.unlink()
 
 
@@ -110,15 +116,14 @@ def pre_start(ct: str) -> Options:
     return conf
 
 
-def run_init(ct: str, conf: Options) -> int:
+def run_init(ct: str, conf: Options, disk: str) -> int:
     """Returns its status, as wait(2) has it."""
     (group(ct) / "ns").mkdir(parents=True)
-    guest = f"vm{int(image_of(conf).parent.name) - 100}"
     init = str(Path(__file__).with_name("ct-init"))
     if (pid := os.fork()) == 0:
         signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGPWR])
         (group(ct) / "ns/cgroup.procs").write_text("0")
-        os.execv(init, [init, f"guest={guest},", f"/run/lab/disks/{guest}"])
+        os.execv(init, [init, f"guest={guest_of(conf)},", disk])
     time.sleep(0.1)
     publish(STATE, ct, RUNNING)
     return os.waitpid(pid, 0)[1]
@@ -137,8 +142,8 @@ def monitor(ct: str) -> None:
     threading.Thread(target=serve_commands, args=(server,), daemon=True).start()
     publish(STATE, ct, STARTING)
     conf = pre_start(ct)
-    with mounted(conf):
-        status = run_init(ct, conf)
+    with pve_rbd.mounted(ct, conf) if pve_rbd.image_in(conf, "rootfs") else mounted(conf) as disk:
+        status = run_init(ct, conf, disk)
         publish(EXIT_STATUS, ct, status)
         remove_group(ct)
         server.shutdown(socket.SHUT_RDWR)

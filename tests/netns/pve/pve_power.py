@@ -13,6 +13,7 @@ import time
 import uuid
 from pathlib import Path
 
+import pve_rbd
 from pve_drives import (
     drive_arguments, drives, path_of, storage_of, storage_section, write_cloud_init,
 )
@@ -123,7 +124,7 @@ def devices(vm: str, conf: Options) -> str:
     return f"{words} {conf.get('args', '')}"
 
 
-def launch(vm: str, conf: Options, options: Options) -> None:
+def launch(vm: str, conf: Options, options: Options, tpm: list[str]) -> None:
     words = f"""qemu-system-x86_64 -name guest={conf["name"]},debug-threads=on -nodefaults
         -display none -m {options.get("memory", conf["memory"])} -no-shutdown -daemonize
         -pidfile /var{RUN}/{vm}.pid {drive_arguments(conf)}
@@ -133,7 +134,7 @@ def launch(vm: str, conf: Options, options: Options) -> None:
     words += f" -S -incoming {options['stateuri']}" if "stateuri" in options else ""
     words += " -S" if "paused" in options else ""
     words += devices(vm, conf)
-    call = shlex.split(words)
+    call = shlex.split(words) + tpm
     try:
         code = subprocess.call(call, timeout=float(options.get("timeout", 30)))
     except subprocess.TimeoutExpired:
@@ -168,7 +169,8 @@ def start_under_lock(vm: str, options: Options) -> None:
     need_storage(conf, NODE)
     need_processors(conf)
     pass_assertion(vm)
-    launch(vm, conf, options)
+    with pve_rbd.swtpm(vm, conf, is_migration="migratedfrom" in options) as tpm:
+        launch(vm, conf, options, tpm)
     if is_hibernated:
         change(vm, lock="", vmstate="")
     run_hook(vm, conf, "post-start")
@@ -221,6 +223,7 @@ def stop_under_lock(vm: str, options: Options, command: str) -> None:
         print("VM still running - terminating now with SIGTERM", file=sys.stderr)
         end(vm, "quit", 10)
     time.sleep(0.5)  # it looks once a second, and then cleans up
+    pve_rbd.deactivate_volumes(conf)
     if "migratedfrom" not in options:
         apply_pending(vm)
 
@@ -254,6 +257,7 @@ def cleanup(vm: str) -> bool:
     with locked(vm, 60):
         if pid_of(vm):
             raise Refused("vm still running")
+        pve_rbd.deactivate_volumes(load(vm))
         (RUN / f"{vm}.pid").unlink(missing_ok=True)
         run_hook(vm, load(vm), "post-stop")
         is_reboot = (RUN / f"{vm}.reboot").exists()

@@ -9,10 +9,9 @@ import ceph_line
 import power
 from ceph_fencing import addresses, make_key
 from check import eventually, expect, needs
+from lab_steps.cephfs import await_server, make_file_system, servers, start_server
 from laboratory import Lab
-from unpacked import unpacked
 
-CAPS = ["mon", "allow profile mds", "osd", "allow *", "mds", "allow *"]
 CAPS_OF_0_5 = (
     'allow r, allow command "osd blocklist", allow command "osd down", '
     'allow command "config-key dump" with key prefix inquest/, '
@@ -28,29 +27,6 @@ time.sleep(3600)
 """
 
 
-def servers(lab: Lab) -> dict[str, str]:
-    """The state of each by its name."""
-    fs_map = ceph_line.command(lab.name, "fs dump")
-    ranked: list[Any] = list(fs_map["filesystems"][0]["mdsmap"]["info"].values())
-    return {one["name"]: one["state"] for one in fs_map["standbys"] + ranked}
-
-
-def await_server(lab: Lab, name: str, state: str, seconds: int = 60) -> None:
-    eventually(
-        lambda: servers(lab).get(name) == state, f"{name} is {state}", seconds, lambda: servers(lab)
-    )
-
-
-def start_server(lab: Lab, name: str, state: str) -> None:
-    """On the node with which the name begins."""
-    entity, folder = f"mds.{name}", ceph_line.folder(lab.name)
-    (made,) = ceph_line.command(lab.name, "auth get-or-create", entity=entity, caps=CAPS)
-    (folder / f"{entity}.keyring").write_text(f"[{entity}]\nkey = {made['key']}\n")
-    command = f"{unpacked('ceph-mds')}/usr/bin/ceph-mds -f -i {name}"
-    power.launch(lab.record(), name[:2], command, f"{folder}/{entity}.out")
-    await_server(lab, name, state)
-
-
 def fence(lab: Lab, node: str, action: str, **options: str) -> None:
     usual = {"nodename": node, "plug": ",".join(addresses(lab, node)), "action": action}
     text = "".join(f"{name}={value}\n" for name, value in (usual | options).items())
@@ -64,13 +40,10 @@ def test_a_standby_replaces_the_server_of_a_fenced_node(lab: Lab) -> None:
 
     # So only the agent can have replaced a server.
     ceph("config set", who="global", name="mds_beacon_grace", value="600")
-    for pool in ("names", "files"):
-        ceph("osd pool create", pool=pool, pg_num=1)
-    ceph("fs new", fs_name="isos", metadata="names", data="files")
+    make_file_system(lab)
     start_server(lab, "n2a", "up:active")
     start_server(lab, "n2b", "up:standby")
     start_server(lab, "n3a", "up:standby")
-    ceph("auth caps", entity="client.admin", caps=["mon", "allow *", *CAPS[2:]])
     lab.must("n2", "tee", "/run/mount.py", text=MOUNT)
     power.launch(lab.record(), "n2", "/usr/bin/python3 /run/mount.py", "/var/log/mount.log")
     eventually(lambda: lab.run("n2", "test", "-e", "/run/mounted").code == 0, "n2 mounts it", 60)
