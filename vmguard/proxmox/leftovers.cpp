@@ -23,9 +23,7 @@ constexpr const char* ceph_is_silent = "Ceph does not answer";
 
 bool has_worker(const std::string& id) {
     return std::ranges::any_of(all_command_lines(), [&](const auto& process) {
-        const std::vector<std::string>& words = process.second;
-        return !words.empty() && words[0].starts_with("task UPID:") &&
-               words[0].find(":" + id + ":") != std::string::npos;
+        return !process.second.empty() && is_worker_of(process.second[0], id);
     });
 }
 

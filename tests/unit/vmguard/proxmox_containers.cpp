@@ -201,6 +201,16 @@ TEST_CASE("mappings: a guest needs them for its process, its permit, its task or
     }
 }
 
+TEST_CASE("containers: a console keeps no image mapped") {
+    const auto title = [](const std::string& type) {
+        return "task UPID:proxy:00001A2B:0003C4D5:6780F00D:" + type + ":101:root@pam:";
+    };
+    CHECK(is_worker_of(title("vzclone"), "101"));
+    CHECK_FALSE(is_worker_of(title("vzclone"), "10"));
+    CHECK_FALSE(is_worker_of(title("vncproxy"), "101"));
+    CHECK_FALSE(is_worker_of(title("spiceproxy"), "101"));
+}
+
 TEST_CASE("containers: the hook's record of a migration's start reads back") {
     const TaskRecord task{TaskRecord::Kind::migration, "the task vzstart of root@pam"};
     CHECK(parse_task_record(to_text(task)) == task);

@@ -8,8 +8,14 @@
 
 namespace inquest::proxmox {
 
+/// A console, such as `vncproxy`, uses no volume and may stay open for days.
+inline bool is_worker_of(const std::string& title, const std::string& id) {
+    return title.starts_with("task UPID:") && title.find(":" + id + ":") != std::string::npos &&
+           title.find("proxy:" + id + ":") == std::string::npos;
+}
+
 struct MappingUse {
-    bool has_task = false;  ///< one holds the guest's flock, or has its ID in its title
+    bool has_task = false;  ///< one holds the guest's flock, or is_worker_of() it
     bool has_permit = false;
     bool has_process = false;
     bool is_file_recent = false;
