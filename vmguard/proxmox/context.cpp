@@ -71,8 +71,8 @@ std::set<std::string> Context::stranded() const {
 }
 
 void Context::expire_failures(Instant now) const {
-    for (Step* step :
-         {&boot_starts, &unguardings, &unmappings, &task_entries, &bulk_stops, &move_marks})
+    for (Step* step : {&boot_starts, &unguardings, &unmappings, &insertions, &task_entries,
+                       &bulk_stops, &move_marks})
         step->expire(now);
 }
 

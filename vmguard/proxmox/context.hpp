@@ -90,6 +90,7 @@ class Context {
     mutable Step boot_starts{run_folder, "cannot request a guest's start at boot", Step::retried};
     mutable Step unguardings{run_folder, "cannot unguard a destroyed guest", Step::retried};
     mutable Step unmappings{run_folder, "cannot unmap a guest's RBD image", Step::retried};
+    mutable Step insertions{run_folder, "cannot insert a VM's medium again", Step::retried};
     mutable Step task_entries{run_folder, "could not write to the task list", Step::tried_once};
     mutable Step bulk_stops{run_folder, "could not stop unguarded guests", Step::tried_once};
     mutable Step move_marks{run_folder, "could not confirm a move to its target",

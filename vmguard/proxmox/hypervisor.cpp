@@ -194,6 +194,8 @@ class ProxmoxHypervisor final : public vmguard::Hypervisor {
         once("certificate", [copy = certificate_](Context& context) { copy->look(context); });
         once("mappings",
              [sweeper = mapping_sweeper_](Context& context) { sweeper->sweep_mappings(context); });
+        once("media",
+             [sweeper = media_sweeper_](Context& context) { sweeper->sweep_media(context); });
         run(
             "census",
             [asked, lister = lister_, vote = spare_vote_](Context& context) {
@@ -376,6 +378,7 @@ class ProxmoxHypervisor final : public vmguard::Hypervisor {
     std::shared_ptr<VmLister> lister_ = std::make_shared<VmLister>();
     std::shared_ptr<Sweeper> sweeper_ = std::make_shared<Sweeper>();
     std::shared_ptr<Sweeper> mapping_sweeper_ = std::make_shared<Sweeper>();
+    std::shared_ptr<Sweeper> media_sweeper_ = std::make_shared<Sweeper>();
     std::shared_ptr<RemovalWatch> removals_ = std::make_shared<RemovalWatch>();
     std::shared_ptr<StoryTasks> stories_;
     std::shared_ptr<PageCertificate> certificate_;

@@ -93,7 +93,7 @@ std::optional<Error> keep_pending(const Survey& cluster, const std::string& id,
                                   std::vector<Medium> media) {
     std::erase_if(media, [&](const Medium& medium) { return is_gone(cluster, medium); });
     return edit_drives(cluster, id, media, [](const std::string& text, const Medium& medium) {
-        return with_pending(text, medium.drive, medium.value);
+        return with_pending(text, medium.drive, medium.emptied(), medium.value);
     });
 }
 

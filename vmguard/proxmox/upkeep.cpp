@@ -91,6 +91,21 @@ std::optional<Error> install_chain_of(const Guest& guest) {
     return install_chain(chained_script(script) ? script : hook_with(script).value_or(""));
 }
 
+/// The digest precedes the reading, so qm refuses after any edit that the reading lacks. It holds
+/// the VM's flock while it waits for the storage.
+std::optional<Error> insert_media(Context& context, const std::string& id,
+                                  const std::string& file) {
+    Task digest({"sha1sum", file});
+    if (auto error = digest.finish()) return error;
+    const Surveyed cluster = context.read();
+    if (!cluster) return Error{cluster.error()};
+    std::vector<std::string> words = returned_media(*cluster, cluster->guest(id));
+    if (words.empty()) return std::nullopt;
+    words.insert(words.begin(), {"timeout", "--verbose", "--signal=KILL", "20", "qm", "set", id,
+                                 "--digest", digest.output().substr(0, digest.output().find(' '))});
+    return Task(words).finish();
+}
+
 }  // namespace
 
 std::optional<Error> set_keys(const Survey& cluster, const std::string& id,
@@ -230,6 +245,20 @@ void Sweeper::sweep_mappings(const Context& context) {
     }
 }
 
+void Sweeper::sweep_media(Context& context) {
+    using namespace std::chrono_literals;
+    const Context::View view = context.view({}, {});
+    const Survey& cluster = view.cluster;
+    for (const auto& [id, guest] : cluster.guests) {
+        const bool may_edit = is_recent(view) && cluster.is_quorate && guest.node == cluster.self &&
+                              !guest.settings.contains("lock") && context.desired_of(id);
+        if (!lasts(id, may_edit && !returned_media(cluster, guest).empty(), 5s)) continue;
+        const auto error = insert_media(context, id, vm_file(cluster.self, id));
+        context.insertions.record(id, error);
+        if (error) since_[id] = boot_now() + 25s;  // the next try comes later
+    }
+}
+
 void Sweeper::sweep(Context& context) {
     using namespace std::chrono_literals;
     const Context::View view = context.view({}, {});
@@ -246,9 +275,6 @@ void Sweeper::sweep(Context& context) {
         if (lasts("onboot " + id, is_current && has_zero_to_delete(context, cluster, id), 3s))
             secure(context, id);
         if (is_current && cluster.guest(id).is_container) sweep_container(context, cluster, id);
-        const bool is_ours = cluster.guest(id).node == cluster.self && context.desired_of(id);
-        const auto media = returned_media(cluster, is_ours ? cluster.guest(id) : Guest{});
-        if (lasts("media " + id, is_current && !media.empty(), 5s)) set_keys(cluster, id, media);
         // qm's clean-up takes seconds. One that hangs would block a move back to this node.
         const bool has_left = departed.has(id) && cluster.guest(id).node != cluster.self;
         if (lasts("departed " + id, has_left && !departures.has(id), 2min)) kill_migration(id);

@@ -36,6 +36,8 @@ class Sweeper {
     /// Unmaps the RBD images that their guests no longer need. It can wait for Ceph but never for
     /// /etc/pve, so it needs another Sweeper and thread than `sweep`.
     void sweep_mappings(const Context& context);
+    /// Inserts the pending media that are back. It can wait for their storage, and needs a third.
+    void sweep_media(Context& context);
 
  private:
     /// True once in each such span for which the condition has held.

@@ -7,6 +7,7 @@ import re
 import proxmox
 from check import ask, eventually, expect, needs
 from guests import await_boot, start_guarded
+from lab_steps.output import said
 from laboratory import Lab
 
 SNIPPETS = "/var/lib/vz/snippets"
@@ -92,9 +93,13 @@ def test_proxmox_gets_back_a_medium_that_was_only_out_of_reach(lab: Lab) -> None
         lab.run("n1", "inquest", "vm", "start", "101", "--timeout", "2s")
         await_boot(lab, "vm1", 1)
         await_media([], [silent, unmounted])
+        lab.must("n1", "touch", "/run/hold-set")
     finally:
         lab.must("n1", "sh", "-ec", "kill -CONT $(cat /run/files.pid)")
     lab.must("n1", "mount", "--bind", "/run/served", "/run/late")
+    eventually(lambda: "cannot insert a VM's medium" in said(lab, "n1", "inquest doctor"),
+               "a `qm set` that hangs is ended and reported", 90)
+    lab.must("n1", "rm", "/run/hold-set")
     await_media([silent, unmounted], [])
 
 

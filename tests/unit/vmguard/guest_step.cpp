@@ -44,12 +44,13 @@ TEST_CASE("guest step: a failure that no try follows expires") {
     const storage::Tree run;
     const proxmox::Context context([](const std::string&) {}, run.root);
     const Instant before = boot_now();
-    for (GuestStep* step : {&context.boot_starts, &context.unguardings, &context.unmappings,
-                            &context.task_entries, &context.bulk_stops, &context.move_marks})
+    for (GuestStep* step :
+         {&context.boot_starts, &context.unguardings, &context.unmappings, &context.insertions,
+          &context.task_entries, &context.bulk_stops, &context.move_marks})
         step->record("100", Error{"refused"});
     const Instant failed = boot_now();
     context.expire_failures(before + 59s);
-    CHECK(files::failed_steps_of(run.root, "inquest-guardd").size() == 6);
+    CHECK(files::failed_steps_of(run.root, "inquest-guardd").size() == 7);
     context.expire_failures(failed + 1min);
     CHECK(shown_in(run) ==
           "could not stop unguarded guests (100: refused)"

@@ -233,12 +233,20 @@ TEST_CASE("next start: a medium ties no VM of Proxmox VE to its node") {
 }
 
 TEST_CASE("next start: a pending medium joins the user's pending changes") {
-    const std::string file = "ide2: none,media=cdrom\n\n[old]\ncores: 1\n";
-    const std::string once = proxmox::with_pending(file, "ide2", "nas:iso/a.iso,media=cdrom");
+    const std::string file = "ide0: none\nide2: none,media=cdrom\n\n[old]\nide2: a\n";
+    const std::string once =
+        proxmox::with_pending(file, "ide2", "none,media=cdrom", "nas:iso/a.iso,media=cdrom");
     CHECK(once == file + "\n[PENDING]\nide2: nas:iso/a.iso,media=cdrom\n");
-    const std::string twice = proxmox::with_pending(once, "ide0", "b");
+    const std::string twice = proxmox::with_pending(once, "ide0", "none", "b");
     CHECK(twice == file + "\n[PENDING]\nide0: b\nide2: nas:iso/a.iso,media=cdrom\n");
-    CHECK(proxmox::parse_pending(proxmox::with_pending(twice, "ide0", "c")).at("ide0") == "b");
+    const std::string again = proxmox::with_pending(twice, "ide0", "none", "c");
+    CHECK(proxmox::parse_pending(again).at("ide0") == "b");
+}
+
+TEST_CASE("next start: no medium becomes pending for a drive that the user has changed") {
+    const std::string file = "ide2: nas:iso/b.iso\n\n[old]\nide0: none\nide2: none\n";
+    CHECK(proxmox::with_pending(file, "ide2", "none", "nas:iso/a.iso") == file);
+    CHECK(proxmox::with_pending(file, "ide0", "none", "nas:iso/a.iso") == file);
 }
 
 TEST_CASE("next start: a domain needs no medium, unless it says so") {

@@ -95,11 +95,12 @@ std::string with_value(const std::string& text, const std::string& key, const st
     return changed;
 }
 
-std::string with_pending(const std::string& text, const std::string& key,
-                         const std::string& value) {
+std::string with_pending(const std::string& text, const std::string& key, const std::string& from,
+                         const std::string& to) {
+    if (value_of(parse_vm_file(text), key) != from) return text;
     const std::string head = "\n[PENDING]\n";
     std::string changed = text.find(head) == std::string::npos ? text + head : text;
-    return changed.insert(changed.find(head) + head.size(), key + ": " + value + "\n");
+    return changed.insert(changed.find(head) + head.size(), key + ": " + to + "\n");
 }
 
 Keys parse_options(const std::string& text, const std::string& first) {

@@ -29,8 +29,9 @@ Keys parse_pending(const std::string& text);
 std::string with_value(const std::string& text, const std::string& key, const std::string& from,
                        const std::string& to);
 
-/// The VM's file with one more pending change. One that it has for that key already wins.
-std::string with_pending(const std::string& text, const std::string& key, const std::string& value);
+/// The VM's file with a pending change, if the key is `from`. One that it has already wins.
+std::string with_pending(const std::string& text, const std::string& key, const std::string& from,
+                         const std::string& to);
 
 /// `san:vm-100-disk-0,cache=none`. A part without a name gets the name `first`.
 Keys parse_options(const std::string& text, const std::string& first);
