@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import contextlib
 import errno
+import threading
 from concurrent.futures import ThreadPoolExecutor
 from datetime import timedelta
 
@@ -12,6 +13,7 @@ from ceph_recovery import fail_metadata_servers
 
 LASTS = timedelta(days=3650)
 LASTS_AT_LEAST = timedelta(days=365)
+METADATA_SECONDS = 1.0  # the cut is complete without the failing of metadata servers
 # The monitors refuse `mds fail` to a user that has only the right to that command.
 RIGHTS = ", ".join(
     ['allow r, allow command "osd blocklist", allow command "osd down", allow service mds w']
@@ -95,16 +97,19 @@ class Cut:
         lacking = self.lacking()
         # The note comes first, so that no entry of this agent is ever without one.
         self.notes.write("cut", self.node, self.noted | lacking | self.plug & self.noted_for_others)
+        failing = threading.Thread(target=fail_metadata_servers, args=(self.client, self.plug))
         # The monitors commit commands that arrive together as one map.
-        with ThreadPoolExecutor(len(lacking) + 2) as threads:
+        with ThreadPoolExecutor(len(lacking) + 1) as threads:
             blocking = threads.map(self.block, lacking)
             if lacking and not self.noted:
                 threads.submit(self.mark_osds_down)
-                threads.submit(fail_metadata_servers, self.client, self.plug)
+                failing.start()
             list(blocking)
         self.osd_map = self.client.command("osd dump")
         if left := ", ".join(sorted(self.lacking())):
             raise Refused(f"the blocklist still lacks {left}: see `ceph osd blocklist ls`")
+        if failing.is_alive():
+            failing.join(METADATA_SECONDS)
 
     def lift(self) -> None:
         ours = self.noted - self.noted_for_others if self.notes.are_kept else self.plug

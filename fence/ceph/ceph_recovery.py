@@ -7,8 +7,10 @@ import contextlib
 import errno
 import glob
 import json
+import math
 import subprocess
 import time
+from concurrent.futures import ThreadPoolExecutor
 from datetime import datetime
 
 from ceph_admin_socket import ask_monitor, begin_election
@@ -88,17 +90,23 @@ def elect(plug: set[str]) -> str:
     return "; ".join([*(results or ["no monitor runs on this host"]), closed])
 
 
-def fail_metadata_servers(client: Client, plug: set[str]) -> None:
+def fail_metadata_servers(client: Client, plug: set[str], started_before: float = math.inf) -> None:
     """The monitors would wait 15 s before a standby takes over. They still do if the user lacks the
-    right. A server that lives only restarts."""
-    with contextlib.suppress(Refused, KeyError, ValueError):
+    right. A server that lives only restarts, but a file system would pause for that. So one whose
+    map has changed since `started_before` is spared: it may have a server of the next boot."""
+    with contextlib.suppress(Refused, KeyError, ValueError), ThreadPoolExecutor() as threads:
         fs_map = client.command("fs dump")
-        ranked = [one for fs in fs_map["filesystems"] for one in fs["mdsmap"]["info"].values()]
-        for server in fs_map["standbys"] + ranked:
+        maps = [fs["mdsmap"] for fs in fs_map["filesystems"]]
+        old = [one["info"] for one in maps if modified_at(one) < started_before]
+        for server in fs_map["standbys"] + [one for info in old for one in info.values()]:
             if host_of(server["addr"]) in plug:
                 # Newer monitors ask for the confirmation if the server has a large journal.
-                gid = str(server["gid"])
-                client.command("mds fail", role_or_gid=gid, yes_i_really_mean_it=True)
+                arguments = {"role_or_gid": str(server["gid"]), "yes_i_really_mean_it": True}
+                threads.submit(client.command, "mds fail", **arguments)
+
+
+def modified_at(ceph_map: Json) -> float:
+    return datetime.fromisoformat(ceph_map["modified"]).timestamp()
 
 
 def has_started_before(client: Client, osd: Json, instant: int) -> bool:
@@ -110,7 +118,7 @@ def has_started_before(client: Client, osd: Json, instant: int) -> bool:
         # The monitors have trimmed that map, so it is older than their oldest one.
         oldest = client.command("report")["osdmap_first_committed"]
         osd_map = client.command("osd dump", epoch=oldest)
-    return datetime.fromisoformat(osd_map["modified"]).timestamp() < instant
+    return modified_at(osd_map) < instant
 
 
 def mark_dead(client: Client, plug: set[str], started_before: int) -> str:
@@ -128,6 +136,6 @@ def mark_dead(client: Client, plug: set[str], started_before: int) -> str:
     ]
     if ids:
         client.command("osd down", ids=ids, definitely_dead=True)
-    fail_metadata_servers(client, plug)
+    fail_metadata_servers(client, plug, started_before)
     marked = ", ".join(f"osd.{one}" for one in ids)
     return f"marked dead: {marked}" if ids else "no OSD is left to mark dead"

@@ -6,6 +6,9 @@ import errno
 import importlib.machinery
 import json
 import sys
+import tempfile
+import threading
+import time
 import types
 import unittest
 from datetime import datetime, timezone
@@ -57,6 +60,8 @@ class Monitors:
         }
         self.notes: dict[str, str] = {}
         self.marks: list[tuple[list[str], bool]] = []
+        self.fs_map: dict[str, Any] = {"standbys": [], "filesystems": []}
+        self.failed: set[str] = set()
         self.may_block = self.keeps_notes = True
         self.blocklist_commands = 0  # Monitor::handle_command logs each, whatever its result
 
@@ -74,6 +79,9 @@ class Monitors:
         if command["prefix"] == "osd down":
             self.marks.append((command["ids"], command["definitely_dead"]))
             return 0, b"", ""
+        if command["prefix"] == "mds fail":
+            self.failed.add(command["role_or_gid"])
+            return 0, b"", ""
         if "epoch" in command:
             if command["epoch"] < FIRST_MAP:
                 return -errno.ENOENT, b"", "there is no map"
@@ -81,7 +89,7 @@ class Monitors:
             return 0, json.dumps({"modified": instant.isoformat()}).encode(), ""
         answers = {
             "report": {"osdmap_first_committed": FIRST_MAP}, "config get": "1.000000",
-            "fs dump": {"standbys": [], "filesystems": []},
+            "fs dump": self.fs_map,
             "osd dump": self.osd_map, "config-key dump": self.notes, "mon dump": {"mons": []},
             "health": {"status": "HEALTH_OK", "checks": {}}, "quorum_status": {"quorum_names": []},
         }
@@ -226,6 +234,48 @@ class CephAgents(unittest.TestCase):
             with self.assertRaisesRegex(self.agent.Refused, words):
                 self.agent.act(options | wrong)
         self.assertEqual(self.monitors.marks, [(["0", "1"], True)])
+
+    def test_a_file_system_that_has_changed_since_keeps_its_server(self):
+        def file_system(gid: int, host: str, seconds: int) -> object:
+            modified = datetime.fromtimestamp(seconds, timezone.utc).isoformat()
+            server = {"gid": gid, "addr": f"{host}:6801/17"}
+            return {"mdsmap": {"modified": modified, "info": {f"gid_{gid}": server}}}
+
+        self.monitors.osd_map["osd_xinfo"] = []
+        self.monitors.fs_map = {
+            "standbys": [{"gid": 1, "addr": f"{LOST}:6803/18"}],
+            "filesystems": [
+                file_system(2, LOST, 99), file_system(3, LOST, 100), file_system(4, OWN, 99),
+            ],
+        }
+        self.agent.act({"action": "mark-dead", "plug": LOST, "started_before": "100"})
+        self.assertEqual(self.monitors.failed, {"1", "2"})
+
+    def test_the_cut_does_not_wait_for_metadata_servers(self):
+        cut, answered = sys.modules["ceph_cut"], threading.Event()
+        self.addCleanup(answered.set)
+        self.enterContext(mock.patch.object(cut, "is_local", return_value=False))
+        self.enterContext(
+            mock.patch.object(cut, "fail_metadata_servers", lambda *_: answered.wait(20))
+        )
+        blocklist = self.monitors.osd_map["blocklist"]
+        self.enterContext(
+            mock.patch.object(cut.Cut, "block", lambda *_: blocklist.update({f"{LOST}:0/0": FAR}))
+        )
+        began = time.monotonic()
+        self.assertEqual(self.agent.act({"action": "off", "plug": LOST})[0], 0)
+        self.assertLess(time.monotonic() - began, 10)
+
+    def test_a_blocklisted_kernel_client_bars_only_its_own_user(self):
+        device = Path(self.enterContext(tempfile.TemporaryDirectory())) / "0"
+        device.mkdir()
+        (device / "client_addr").write_text(f"{OWN}:0/17\n")
+        self.enterContext(mock.patch.object(self.asker, "Path", return_value=device.parent))
+        self.monitors.osd_map["blocklist"] = {f"{OWN}:0/17": FAR}
+        for user, found in (("admin", f"{OWN}:0/17"), ("admin2", "")):
+            options = f"name={user},key=client.{user}"
+            (device / "config_info").write_text(f"{LOST}:6789 {options} vms web -\n")
+            self.assertEqual(self.ask("images", images=[])["blocked_kernel"], found)
 
     def test_routine_questions_send_no_blocklist_command(self):
         self.assertEqual(self.act("status"), 0)

@@ -63,4 +63,6 @@ def test_a_standby_replaces_the_server_of_a_fenced_node(lab: Lab) -> None:
     start_server(lab, "n1a", "up:standby")
     lab.kill("n3")
     fence(lab, "n3", "mark-dead", key=key, started_before=now)
+    expect("n3a" in servers(lab), f"a server that has become active since stays: {servers(lab)}")
+    fence(lab, "n3", "mark-dead", key=key, started_before=str(int(time.time()) + 1))
     await_server(lab, "n1a", "up:active", 30)
