@@ -1,5 +1,6 @@
 """Images that the kernel maps: a container's volume and a TPM's state. Only a node that is a whole
-machine has a kernel of its own to map them with."""
+machine has a kernel of its own to map them with. On the others, rbd_driver.py maps a TPM's state,
+and no swtpm runs."""
 
 from __future__ import annotations
 
@@ -13,16 +14,18 @@ import time
 from collections.abc import Iterator
 from pathlib import Path
 
+import rbd_driver
 from pve_drives import KEYRING, Options
 from pve_node import RUN, Refused, conf_file
 
 CLONE_NEWNS = 0x20000
+HAS_OWN_KERNEL = Path("/run/own-kernel").exists()
 
 
 def image_in(conf: Options, key: str) -> str:
     """Empty if the kernel does not map that volume."""
     storage, _, image = conf.get(key, "").partition(",")[0].partition(":")
-    return image if storage == "pool" and Path("/run/own-kernel").exists() else ""
+    return image if storage == "pool" and (HAS_OWN_KERNEL or key == "tpmstate0") else ""
 
 
 def must(*words: str) -> None:
@@ -32,6 +35,9 @@ def must(*words: str) -> None:
 
 def rbd(*words: str) -> None:
     """The machine has no udev."""
+    if not HAS_OWN_KERNEL:
+        rbd_driver.command(*words)
+        return
     login = ("-c", "/etc/pve/ceph.conf", "-n", "client.admin", "--keyring", KEYRING)
     must("rbd", "-p", "vms", *login, *words, "--options", "noudev")
 
@@ -84,6 +90,11 @@ def swtpm(vm: str, conf: Options, is_migration: bool) -> Iterator[list[str]]:
     socket, pid_file = RUN / f"{vm}.swtpm", RUN / f"{vm}.swtpm.pid"
     try:
         state = f"file://{map_volume(image)}"
+        while Path("/run/hold-swtpm").exists():
+            time.sleep(0.05)
+        if not HAS_OWN_KERNEL:
+            yield []
+            return
         if not is_migration:
             must("swtpm_setup", "--tpmstate", state, "--tpm2", "--not-overwrite")
         must(
