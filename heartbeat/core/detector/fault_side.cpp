@@ -69,9 +69,10 @@ FaultSide fault_side(std::size_t path, const Matrix& matrix, const Roster& roste
             return count.hears_not == 0 || &count == &counts[first];
         });
         side.kind = one_witness ? FaultSide::Kind::hears_nobody : FaultSide::Kind::everybody;
-        side.node = first;
+        if (one_witness) side.node = first;
         return side;
     }
+    int common_ends = 0;
     for (std::size_t i = 0; i < roster.size(); ++i) {
         const Count& count = counts[i];
         const auto cut = static_cast<std::size_t>(count.hears_not + count.heard_not);
@@ -79,6 +80,7 @@ FaultSide fault_side(std::size_t path, const Matrix& matrix, const Roster& roste
         const bool deaf = count.hears == 0 && count.hears_not > 0;
         const bool dumb = count.heard == 0 && count.heard_not > 0;
         side.node = static_cast<std::uint8_t>(i);
+        ++common_ends;
         // One cut direction alone is a fault of a node only where more than one witness says so.
         if (deaf && dumb)
             side.kind = FaultSide::Kind::one_node;
@@ -89,6 +91,7 @@ FaultSide fault_side(std::size_t path, const Matrix& matrix, const Roster& roste
         if (side.kind != FaultSide::Kind::none) return side;
     }
     side.kind = FaultSide::Kind::directions;
+    if (common_ends != 1) side.node.reset();
     return side;
 }
 
@@ -110,16 +113,16 @@ bool fails_with_all_peers(std::size_t path, const Matrix& matrix, const Roster& 
 
 std::string sentence(const FaultSide& side, std::size_t path, const Roster& roster) {
     const std::string& name = roster.path_name(path);
+    const std::string node = side.node ? roster.name(*side.node) : "";
     switch (side.kind) {
         case FaultSide::Kind::none: return "";
         case FaultSide::Kind::everybody:
             return fmt::format("{} is down ({})", name, roster.fate(path));
-        case FaultSide::Kind::one_node:
-            return fmt::format("{} is disconnected on {}", roster.name(side.node), name);
+        case FaultSide::Kind::one_node: return fmt::format("{} is disconnected on {}", node, name);
         case FaultSide::Kind::hears_nobody:
-            return fmt::format("{} receives nothing on {}", roster.name(side.node), name);
+            return fmt::format("{} receives nothing on {}", node, name);
         case FaultSide::Kind::heard_by_nobody:
-            return fmt::format("{} reaches no node on {}", roster.name(side.node), name);
+            return fmt::format("{} reaches no node on {}", node, name);
         case FaultSide::Kind::directions: break;
     }
     std::string pairs;

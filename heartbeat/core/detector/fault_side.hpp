@@ -8,6 +8,7 @@
 #include "heartbeat/core/detector/roster.hpp"
 
 #include <cstdint>
+#include <optional>
 #include <string>
 
 namespace inquest {
@@ -27,7 +28,9 @@ struct FaultSide {
     };
 
     Kind kind = Kind::none;
-    std::uint8_t node = 0;          ///< of the three kinds that name one
+    /// The node at fault. Of `directions`: the only one that all of them have, as while its link
+    /// fails or returns.
+    std::optional<std::uint8_t> node;
     FixedVector<Direction, 8> cut;  ///< of `directions`: the first of them
     std::size_t cut_count = 0;      ///< all of them
 };

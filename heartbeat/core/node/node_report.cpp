@@ -11,13 +11,11 @@ namespace inquest {
 namespace {
 
 std::vector<PathFault> path_faults(const Matrix& matrix, const Roster& roster, Instant now) {
-    using Kind = FaultSide::Kind;
     std::vector<PathFault> all;
     for (std::size_t path = 0; path < roster.path_count(); ++path) {
         const FaultSide side = fault_side(path, matrix, roster, now);
-        if (side.kind == Kind::none) continue;
-        const bool has_node = side.kind != Kind::everybody && side.kind != Kind::directions;
-        all.push_back({roster.path_name(path), has_node ? roster.name(side.node) : "",
+        if (side.kind == FaultSide::Kind::none) continue;
+        all.push_back({roster.path_name(path), side.node ? roster.name(*side.node) : "",
                        sentence(side, path, roster)});
     }
     return all;

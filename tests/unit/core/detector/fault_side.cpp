@@ -76,6 +76,19 @@ TEST_SUITE("core.fault_side") {
         }
     }
 
+    TEST_CASE("cuts that have only one node in common are that node's") {
+        Views views(4, 2);
+        const auto node = [&] {
+            return fault_side(0, views.matrix(), views.roster(), Views::now).node;
+        };
+        views.says(1, 4, "sf");
+        CHECK_FALSE(node().has_value());
+        views.says(2, 4, "sf");
+        CHECK(node() == 3);
+        views.says(2, 3, "sf");
+        CHECK_FALSE(node().has_value());
+    }
+
     TEST_CASE("many single cuts are counted, and the first of them named") {
         std::vector<Cut> cuts;
         for (int a = 1; a <= 3; ++a) {
