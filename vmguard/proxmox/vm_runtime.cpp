@@ -60,6 +60,8 @@ class VmRuntime final : public Runtime {
         }
         // The rules repeat this request while a start is under way, or a process exits.
         std::this_thread::sleep_for(100ms);
+        for (int turn = 0; turn < 100 && admissions.has(id) && !has_process(id); ++turn)
+            std::this_thread::sleep_for(100ms);
         return std::nullopt;
     }
 

@@ -16,6 +16,7 @@ from laboratory import Lab
 TPM = "vm-101-disk-9"
 DRIVER = f"/usr/bin/python3 -B {proxmox.INSIDE}/rbd_driver.py"
 LOG = "grep unmap= /var/log/inquest-guardd.log"
+DESTROYS = "grep action=destroy /var/log/inquest-guardd.log"
 SILENCE_OSDS = """add table inet lose
 add chain inet lose out { type filter hook output priority 0; }
 add rule inet lose out tcp dport 6800-7568 drop
@@ -59,8 +60,10 @@ def test_what_a_broken_migration_has_mapped_is_unmapped(lab: Lab) -> None:
 
     migrate_until_mapped(lab, "n2", "n3")
     lab.must("n3", "nft", SILENCE_OSDS)
-    for node in ("n2", "n3"):
-        lab.must(node, "sh", "-c", KILL_TASK)
+    lab.must("n2", "sh", "-c", KILL_TASK)
+    await_long(lab, "n3", DESTROYS, "destroy")
+    stays(lab, 5, lambda: said(lab, "n3", DESTROYS).count("\n") > 2, "it waits for the start")
+    lab.must("n3", "sh", "-c", KILL_TASK)
     lab.must("n3", "rm", "/run/hold-swtpm")
     await_words(lab, "n3", LOG, 'unmap=failed why="Ceph does not answer"')
     expect(is_mapped(lab, "n3"), "nothing is unmapped while Ceph is silent")

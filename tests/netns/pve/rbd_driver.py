@@ -45,6 +45,7 @@ class Driver:
         draft.mkdir()
         address = self.client.get_addrs().removeprefix("v1:").removeprefix("v2:")
         shown = dict(pool="vms", pool_ns="", name=name, current_snap="-", client_addr=address)
+        shown["config_info"] = f"{self.client.conf_get('mon_host')} name=admin vms {name} -"
         for file, text in shown.items():
             (draft / file).write_text(f"{text}\n")
         os.mkfifo(draft / "refresh")
