@@ -80,6 +80,9 @@ void add_connection(std::string_view message, Ports ports, SendQueues& queues) {
         add_attribute(attribute.nla_type, skipped(message, sizeof attribute), queue);
         message = skipped(message, std::max<std::size_t>(attribute.nla_len, sizeof attribute));
     }
+    // The kernel has closed this socket of its own, which ends its retransmissions.
+    if (queue.sending.is_closed && socket.idiag_timer == 0 && !queue.sending.has_local_packets)
+        return;
     queues[std::uint64_t{socket.id.idiag_cookie[1]} << 32 | socket.id.idiag_cookie[0]] = queue;
 }
 

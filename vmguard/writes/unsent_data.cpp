@@ -40,9 +40,12 @@ bool is_served_at(const domain::Source& source, unsigned long port) {
 bool has_unsent_data(std::istream& table, const domain::Source& source) {
     constexpr int hex = 16;
     for (std::string line; std::getline(table, line);) {
-        std::string skipped, remote, state, queues, inode;
-        std::istringstream(line) >> skipped >> skipped >> remote >> state >> queues >> skipped >>
-            skipped >> skipped >> skipped >> inode;
+        std::string skipped, remote, state, queues, timer, inode, references;
+        std::istringstream(line) >> skipped >> skipped >> remote >> state >> queues >> timer >>
+            skipped >> skipped >> skipped >> inode >> references;
+        // `tcp_close` ends the timers of the kernel's own sockets, such as Ceph's. One whose peer
+        // is lost then stays for ever, and sends nothing. A timer that is firing holds a reference.
+        if (timer.starts_with("00:") && references == "1") continue;
         // FIN_WAIT1, LAST_ACK and CLOSING. The FIN itself counts as one byte.
         const bool is_closed = inode == "0" && (state == "04" || state == "09" || state == "0B");
         if (is_closed && std::strtoul(queues.c_str(), nullptr, hex) > 1 &&

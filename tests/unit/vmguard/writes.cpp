@@ -72,19 +72,22 @@ TEST_CASE("writes: a closed connection counts while it has data for the disk's s
         std::istringstream table(
             "  sl  local_address rem_address   st tx_queue rx_queue tr tm->when retrnsmt   uid  "
             "timeout inode\n   0: 010200C0:D2F0 090200C0:" +
-            connection + " 1 0000000000000000 20 4 30 10 -1\n");
+            connection + " 0000000000000000 20 4 30 10 -1\n");
         return has_unsent_data(table, source);
     };
     const domain::Source rbd{.kind = domain::Source::Kind::network, .protocol = "rbd"};
     const domain::Source nbd{.protocol = "nbd", .hosts = {"192.0.2.9:7741"}};
-    CHECK(sends(rbd, "1A91 04 00001001:00000000 01:00000190 00000003     0        0 0"));
-    CHECK_FALSE(sends(rbd, "1A91 04 00000001:00000000 01:00000190 00000003     0        0 0"));
-    CHECK_FALSE(sends(rbd, "1A91 01 00001000:00000000 01:00000190 00000003     0        0 7710"));
-    CHECK_FALSE(sends(rbd, "1E3D 04 00001001:00000000 01:00000190 00000003     0        0 0"));
-    CHECK(sends(nbd, "1E3D 04 00001001:00000000 01:00000190 00000003     0        0 0"));
+    CHECK(sends(rbd, "1A91 04 00001001:00000000 01:00000190 00000003     0        0 0 2"));
+    CHECK_FALSE(sends(rbd, "1A91 04 00000001:00000000 01:00000190 00000003     0        0 0 2"));
+    CHECK_FALSE(sends(rbd, "1A91 01 00001000:00000000 01:00000190 00000003     0        0 7710 2"));
+    CHECK_FALSE(sends(rbd, "1E3D 04 00001001:00000000 01:00000190 00000003     0        0 0 2"));
+    CHECK(sends(nbd, "1E3D 04 00001001:00000000 01:00000190 00000003     0        0 0 2"));
+    // The kernel's Ceph client has closed the first for good. The timer of the second is firing.
+    CHECK_FALSE(sends(rbd, "1A91 04 00001E75:00000000 00:00000000 00000006     0        0 0 1"));
+    CHECK(sends(rbd, "1A91 04 00001E75:00000000 00:00000000 00000006     0        0 0 2"));
     const domain::Source gluster{.protocol = "gluster", .hosts = {"192.0.2.9:24007"}};
-    CHECK(sends(gluster, "C001 04 00001001:00000000 01:00000190 00000003     0        0 0"));
-    CHECK_FALSE(sends(nbd, "C001 04 00001001:00000000 01:00000190 00000003     0        0 0"));
+    CHECK(sends(gluster, "C001 04 00001001:00000000 01:00000190 00000003     0        0 0 2"));
+    CHECK_FALSE(sends(nbd, "C001 04 00001001:00000000 01:00000190 00000003     0        0 0 2"));
 }
 
 TEST_CASE("writes: a connection is reset only if it is closed and has no packet on its way") {
