@@ -13,6 +13,8 @@ inline constexpr Duration usual_query = std::chrono::milliseconds(500);
 inline constexpr Duration slow_query = std::chrono::seconds(1);
 /// From the proof until the hypervisor has started the VM.
 inline constexpr Duration start_time = std::chrono::milliseconds(500);
+/// ext4 mounts a container's volume that was not unmounted after two waits of 21 s, or a bit more.
+inline constexpr Duration multi_mount_wait = std::chrono::seconds(45);
 /// Beside storage_timeout: the rounds until the VM's own disk is read, and the report of its node.
 inline constexpr Duration storage_noticed_within = std::chrono::seconds(4);
 /// The time for which an uplink must stay down, and the reports of two nodes.

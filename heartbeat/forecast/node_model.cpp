@@ -119,6 +119,7 @@ void add_vms(const ClusterState& state, const Index& index, NodeModel& model) {
             vm.target_role != TargetRole::running)
             continue;
         GuardedVm copy{.uuid = vm.uuid, .name = vm.name};
+        copy.settings.definition = vm.settings.definition;
         copy.settings.disks = vm.settings.disks;
         copy.settings.on_isolation = vm.settings.on_isolation;
         copy.settings.restarts = vm.settings.restarts;

@@ -10,6 +10,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <sstream>
 
 namespace inquest::forecast {
 namespace {
@@ -168,6 +169,21 @@ StartWait start_wait(const NodeModel& model, const VmInput& vm, const FencingRep
     return longest;
 }
 
+/// Proxmox VE mounts the volumes of a container in turn. Its definition has a line for each that it
+/// writes (vmguard/domain/summary.hpp).
+Duration mount_wait(const GuardedVm& vm) {
+    const std::string_view definition = vm.settings.definition.text();
+    if (!definition.starts_with("proxmox-ve ")) return {};
+    std::istringstream lines{std::string(definition)};
+    Duration wait{};
+    for (std::string line; std::getline(lines, line);) {
+        const bool is_mounted = line.starts_with("rootfs ") || line.starts_with("mp");
+        if (is_mounted && line.find("-disk-") != std::string::npos && !line.ends_with(".subvol"))
+            wait += multi_mount_wait;
+    }
+    return wait;
+}
+
 /// Pre: every VM has a proof.
 std::vector<std::string> long_lease_vms(const NodeModel& model, const FencingReplay& replay) {
     std::vector<std::string> names;
@@ -183,7 +199,9 @@ std::vector<std::string> long_lease_vms(const NodeModel& model, const FencingRep
 Outage outage_after(const NodeModel& model, Fault fault, const FencingReplay& replay) {
     const Proof* last = &*replay.proofs.front();
     StartWait longest;
+    Duration mounts{};
     for (std::size_t vm = 0; vm < model.vms.size(); ++vm) {
+        mounts = std::max(mounts, mount_wait(model.state.vms.list[vm]));
         if (replay.proofs[vm]->at > last->at) last = &*replay.proofs[vm];
         const StartWait own = start_wait(model, model.vms[vm], replay);
         if (own.until > longest.until) longest = own;
@@ -191,9 +209,11 @@ Outage outage_after(const NodeModel& model, Fault fault, const FencingReplay& re
     std::string why =
         longest.until > last->at ? longest.why : describe_proof(model, fault, replay, *last);
     if (!model.order.why.empty()) why += "; then " + model.order.why;
+    if (mounts > Duration::zero())
+        why += "; then a container waits " + text(mounts) + " for ext4's multi-mount protection";
     if (model.is_seen_from_witness) why += "; only a host knows what storage and corosync add";
-    return {std::max(longest.until, last->at) + model.order.length + start_time, why, last->at, "",
-            long_lease_vms(model, replay)};
+    return {std::max(longest.until, last->at) + model.order.length + mounts + start_time, why,
+            last->at, "", long_lease_vms(model, replay)};
 }
 
 /// `never`: why the node would not be condemned.

@@ -365,6 +365,18 @@ TEST_SUITE("forecast") {
         CHECK(advice() == Words{"nfs-4 31"});
     }
 
+    TEST_CASE_FIXTURE(Rack, "each volume of a container adds its multi-mount protection") {
+        inputs.vms[0].lock_wait = 20s;
+        VmDefinition& definition = state.vms.list[0].settings.definition;
+        definition = VmDefinition("proxmox-ve 101 512 1\nscsi0 none rbd vms/vm-101-disk-0\n");
+        CHECK(after(Fault::power_off).starts_with("21: "));
+        definition = VmDefinition(
+            "proxmox-ve 101 512 1\nmp0 none pve san/vm-101-disk-1\n"
+            "mp1 none pve nas/101/subvol-101-disk-2.subvol\nrootfs none rbd vms/vm-101-disk-0\n");
+        CHECK(after(Fault::power_off).starts_with("111: "));
+        CHECK(after(Fault::power_off).ends_with(" for ext4's multi-mount protection"));
+    }
+
     TEST_CASE_FIXTURE(Rack, "RBD images stay open until a cut or their timeout") {
         inputs.vms[0].is_on_rbd = true;
         CHECK(after(Fault::power_off).starts_with("31: Ceph keeps its RBD images open"));
