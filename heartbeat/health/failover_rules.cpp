@@ -77,20 +77,24 @@ std::string without_bmc(const Replies& replies, const api::Peer& peer, const Fin
 void add_outlook(const Replies& replies, const api::Peer& peer, Finding& finding) {
     const api::Room* room = find_room(replies.vms, finding.node);
     std::vector<std::string> starting, stranded;
+    bool has_order = false;
     for (const std::string& name : finding.vms) {
         const api::Vm* vm = find_vm(replies.vms, name);
         const bool has_no_room =
             (vm != nullptr && std::ssize(vm->fits) == std::ranges::count(vm->fits, finding.node)) ||
             (room != nullptr && std::ranges::count(room->stranded, name) > 0);
         (has_no_room ? stranded : starting).push_back(name);
+        if (has_no_room || vm == nullptr) continue;
+        has_order =
+            has_order || !vm->startup.empty() || (vm->service && !vm->service->after.empty());
     }
     const bool is_one = starting.size() == 1;
     // A fence device that is late may never answer.
     const std::string when = *finding.wait == Duration::zero()
                                  ? "once " + finding.node + " is fenced"
                                  : start_countdown(*finding.wait, starting.size());
-    const std::string start =
-        (is_one ? " starts by itself " : " start by themselves ") + when + ".";
+    const std::string start = (is_one ? " starts by itself " : " start by themselves ") + when +
+                              (has_order ? ", as the start order allows." : ".");
     const api::Outage* forecast = forecast_of(replies.vms, finding.node, api::ForecastFault::hang);
     if (!stranded.empty()) {
         if (!starting.empty()) finding.impact += " " + vm_listing(replies.status, starting) + start;

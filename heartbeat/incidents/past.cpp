@@ -68,7 +68,9 @@ std::vector<Unfenceable> unfenceable(const Past& past, const std::vector<Event>&
 void add_outages(const Incident& incident, std::vector<Silence>& all) {
     std::vector<Silence> judged;
     for (const NodeFault& fault : incident.faults) {
+        // Only a node itself says that it is isolated, and it runs meanwhile.
         if (fault.part.empty() && fault.latest != "rejoined" &&
+            fault.verdict != word(Verdict::isolated) &&
             severity(fault.verdict) >= severity(word(Verdict::suspect)))
             judged.push_back({fault.node, "", fault.begin, fault.end, fault.is_fenced});
     }

@@ -359,8 +359,7 @@ Message compose(News news, const Observation& seen, const std::vector<incidents:
         costs.push_back(fmt::format("Guarded VMs that run now: {} of {}.", seen.owners.size(),
                                     seen.labels.size()));
     if (is_power_cut(news) && !seen.labels.empty())
-        costs.insert(costs.begin(),
-                     "The VMs went down with their nodes; `inquest report` says for how long.");
+        costs.insert(costs.begin(), "The VMs went down with their nodes.");
     const std::string subject =
         fmt::format("[{}] {}{}", seen.cluster, is_over ? "Resolved: " : "", story.subject());
     return {.cluster = seen.cluster,

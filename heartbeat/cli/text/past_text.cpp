@@ -77,7 +77,7 @@ std::string paths_text(const Screen& screen, const Past& past) {
     }
     if (peers.cells.empty())
         return "This node saw no path fall silent while its own link was up.\n";
-    return "Paths that were silent while this node's own link was up:\n" +
+    return "Paths that fell silent while this node's link was up, until it heard them again:\n" +
            table(screen, {peers, paths, silences, total, longest});
 }
 
@@ -149,7 +149,7 @@ std::string availability_text(const Screen& screen, const Past& past) {
 std::string away_text(const Screen& screen, std::optional<Wall> since) {
     if (!since) return "";
     return paragraph("",
-                     "This node has had no quorum since " + wall_phrase(*since) +
+                     "This node has been off or without a quorum since " + wall_phrase(*since) +
                          ". It learns what has happened meanwhile when it has one again.",
                      screen.width);
 }
@@ -198,8 +198,7 @@ std::string report_text(const Screen& screen, const Past& past, std::optional<Du
            format_duration(past.end - past.begin) + ": " +
            count(past.incidents.size(), "incident.", "incidents.") + "\n" +
            away_text(screen, past.away_since) + "\n" + availability_text(screen, past) +
-           closest_text(screen, past, limit) +
-           "\nThe rest is only what this node saw itself, while it ran.\n\n" +
+           closest_text(screen, past, limit) + "\nThe rest is only what this node saw itself.\n\n" +
            failovers_text(screen, past) + paths_text(screen, past) + "\n" + gaps_text(screen, past);
 }
 

@@ -106,6 +106,14 @@ TEST_CASE("health: several VMs start within the wait, since some come before the
           "n3 does not answer, the start comes within 161 s.");
 }
 
+TEST_CASE("health: a countdown names the start order that lengthens it") {
+    NodeView view;
+    view.vms.vms[0].service = {.after = {"102"}};
+    view.lose_n3(11s);
+    CHECK(view.after().list.findings.at(0).impact.find("in 3 s, as the start order allows.") !=
+          std::string::npos);
+}
+
 TEST_CASE("health: like effects are one, and a dead path says why no VM starts") {
     api::Item item{finding_of("path-down", {.subject = "lan-a"})};
     for (const std::string node : {"n1", "n2", "n3", "n4"}) {

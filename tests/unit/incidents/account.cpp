@@ -110,6 +110,10 @@ TEST_CASE("account: a failover reads the same whatever a node has seen itself") 
     CHECK(night.headlines({own}) == expected);
 
     night.tell("n2", "isolated", 500s);
+    const Event alone{
+        .time = zero + 500s, .observer = "n2", .peer = "n2", .kind = "verdict", .to = "isolated"};
+    const Wall now = zero + 1h;
+    CHECK(longest_outages(Account(night.history, now).incidents({alone}), now).size() == 1);
     CHECK(night.headlines({own}).back() == "n1 is lost");
     CHECK(Account(night.history, zero + 1h).absence("n2", zero + 1h, zero + 1h).has_value());
 }
