@@ -31,7 +31,7 @@ full, on the release build; it repeats nothing of quick:
 deep, before a release, and again if `changed` names it:
   long-labs   slow labs whose subject a shorter test covers too; needs root
   browser     each scene of the status page, on a phone and a desk; Cockpit, which needs root
-  rack        three tests on whole machines with real bonds, watchdogs and BMCs
+  rack        whole machines with real bonds, watchdogs and BMCs; the kernel's Ceph needs root
   worlds      200 more drawn worlds, and the table of redundancy for four nodes
   sanitizers  unit tests and simulator under the address and undefined behaviour sanitizers
   fuzz        each fuzz target: its corpus, then 3 seconds from a fixed seed
@@ -86,7 +86,7 @@ sections_of() {
         browser) echo lab guests browser javascript cockpit ;;
         package) echo package package-checks ;;
         walls | analyser) echo tidy ;;
-        rack) echo lab guests bmc rack ;;
+        rack) echo lab guests bmc ceph rack ;;
         nodes) echo lab guests bmc rack nodes package ;;
         arm64) echo lab arm64 ;;
         model | fuzz) echo "$1" ;;

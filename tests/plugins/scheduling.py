@@ -36,7 +36,9 @@ def group_of(test: str) -> object:
 def rank(item: pytest.Item) -> tuple[int, float]:
     """Long tests first, so that the workers end together."""
     if item.nodeid.startswith(ALONE):
-        return 4, [item.nodeid.startswith(folder) for folder in ALONE].index(True)
+        place = [item.nodeid.startswith(folder) for folder in ALONE].index(True)
+        # A rack stays up until the end, so a test with other machines comes before it.
+        return 4, place - 0.5 * bool(needs_of(item))
     if item.nodeid.startswith(SAME_PORT):
         return 0, 0
     if needs := needs_of(item):
