@@ -175,6 +175,8 @@ def let_ceph_hang(lab: Lab) -> None:
     os.kill(osd, signal.SIGSTOP)
     CLOCK.sleep(40)
     os.kill(osd, signal.SIGCONT)
+    # Its peers would have reported it. Without them it may wait for its own read lease for ever.
+    ceph_line.command(lab.name, "osd down", ids=["0"])
     stays(lab, 65 * CLOCK.slowdown, lambda: ceph_fencing.blocked(lab), "nobody is fenced")
     expect_running(lab, "n2", 3)
 
