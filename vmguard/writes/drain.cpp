@@ -88,7 +88,10 @@ std::optional<domain::PendingWrite> check_shared_file(const OpenDisk& disk, dev_
     ::posix_fadvise(file.get(), 0, 0, POSIX_FADV_DONTNEED);
     struct statfs system {};
     if (::fstatfs(file.get(), &system) != 0) return after_error(disk.path, errno);
-    if (system.f_type == CEPH_SUPER_MAGIC) return await_acknowledgements(osd_ports, check_limit);
+    if (system.f_type == CEPH_SUPER_MAGIC) {
+        reset_abandoned_connections(osd_ports);
+        return await_acknowledgements(osd_ports, check_limit);
+    }
     const bool hides_lock = system.f_type == FUSE_SUPER_MAGIC && disk.locked_inode.empty();
     return hides_lock ? check_fuse_lock(disk.path, file, device) : std::nullopt;
 }

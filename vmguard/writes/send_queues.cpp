@@ -73,6 +73,7 @@ void add_connection(std::string_view message, Ports ports, SendQueues& queues) {
     queue.family = socket.idiag_family;
     queue.id = socket.id;
     queue.sending = {.is_closed = socket.idiag_inode == 0,
+                     .has_timer = socket.idiag_timer != 0,
                      .is_retransmitting = socket.idiag_timer == retransmission_timer,
                      .until_next_try = std::chrono::milliseconds(socket.idiag_expires)};
     for (message = skipped(message, sizeof socket); message.size() >= sizeof(nlattr);) {
@@ -80,9 +81,6 @@ void add_connection(std::string_view message, Ports ports, SendQueues& queues) {
         add_attribute(attribute.nla_type, skipped(message, sizeof attribute), queue);
         message = skipped(message, std::max<std::size_t>(attribute.nla_len, sizeof attribute));
     }
-    // The kernel has closed this socket of its own, which ends its retransmissions.
-    if (queue.sending.is_closed && socket.idiag_timer == 0 && !queue.sending.has_local_packets)
-        return;
     queues[std::uint64_t{socket.id.idiag_cookie[1]} << 32 | socket.id.idiag_cookie[0]] = queue;
 }
 
@@ -146,8 +144,10 @@ bool is_abandoned(const Sending& sending) {
     // A router keeps a packet for 3 s while it asks for its neighbour's address.
     constexpr auto packet_lifetime = std::chrono::seconds(4);
     constexpr auto margin = std::chrono::seconds(1);
-    return sending.is_closed && sending.is_retransmitting && !sending.has_local_packets &&
-           sending.since_last_try >= packet_lifetime && sending.until_next_try >= margin;
+    const bool is_idle =
+        !sending.has_timer || (sending.is_retransmitting && sending.until_next_try >= margin);
+    return sending.is_closed && is_idle && !sending.has_local_packets &&
+           sending.since_last_try >= packet_lifetime;
 }
 
 bool can_reset_closed_sockets(const std::string& kernel_release) {

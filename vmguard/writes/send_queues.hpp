@@ -29,6 +29,7 @@ std::optional<Error> await_acknowledgements(Ports ports, std::chrono::millisecon
 /// How the kernel treats the unacknowledged data of one connection.
 struct Sending {
     bool is_closed = false;  ///< no process has the socket
+    bool has_timer = true;   ///< a closed socket of the kernel's own has none
     bool is_retransmitting = false;
     bool has_local_packets = true;  ///< in a queue of this host or of its card
     std::chrono::milliseconds since_last_try{};

@@ -106,6 +106,16 @@ TEST_CASE("writes: a connection is reset only if it is closed and has no packet 
     CHECK_FALSE(is_abandoned(sending));
 }
 
+TEST_CASE("writes: a closed connection of the kernel's own is reset, since it never ends") {
+    Sending sending{.is_closed = true,
+                    .has_timer = false,
+                    .has_local_packets = false,
+                    .since_last_try = std::chrono::seconds(4)};
+    CHECK(is_abandoned(sending));
+    sending.has_local_packets = true;
+    CHECK_FALSE(is_abandoned(sending));
+}
+
 TEST_CASE("writes: no connection is reset on a kernel that might list it for ever") {
     for (const char* release : {"6.11.0-1-pve", "6.12.38+deb13-amd64", "7.0.0"})
         CHECK(can_reset_closed_sockets(release));
