@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import contextlib
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from datetime import datetime
 from typing import Any
 
@@ -20,11 +20,20 @@ OBSERVER = "n1"
 FENCED = "n3"  # only this node has a BMC, because each probe takes an emulated processor seconds
 
 
-def begin(rack: Rack) -> None:
+def without_legs(node: str) -> founding.Paths:
+    """A third of the heartbeats, which leaves a busy emulated processor time for the storage."""
+    return {place: fate for place, fate in founding.over_bond(node).items() if "=dev:" not in place}
+
+
+def begin_without_legs(rack: Rack) -> None:
+    begin(rack, without_legs)
+
+
+def begin(rack: Rack, paths: Callable[[str], founding.Paths] = founding.over_bond) -> None:
     daemons.make_bare(rack)
     # An emulated processor needs longer for an agent's first run than `config push` waits.
     rack.must(OBSERVER, "fence_ipmilan", "-o", "metadata", timeout=180)
-    founding.found(rack, {FENCED: rack.state().bmcs[FENCED].port}, timing=founding.SETUP_TIMING)
+    founding.found(rack, {FENCED: rack.state().bmcs[FENCED].port}, paths, founding.SETUP_TIMING)
 
 
 @contextlib.contextmanager

@@ -1,4 +1,4 @@
-"""Living hosts lose their storage: a hard NFS mount, and multipath maps of iSCSI LUNs.
+"""Living hosts lose their storage: a hard NFS mount, multipath maps of iSCSI LUNs, and DRBD.
 
 n1 serves the storage and votes. n2 and n3 are the hosts. Each test is a series of scenes on one
 cluster, and prints the times that it has measured.
@@ -9,6 +9,7 @@ from __future__ import annotations
 import time
 from contextlib import AbstractContextManager
 
+import drbd
 import multipath
 import nfs
 import real_guests
@@ -233,3 +234,48 @@ def test_multipath_loses_its_paths(rack):
         await_all_paths(rack)
         await_evidence(hung)
         hang_on_n3(rack, "queued on one host", without_paths(rack, "n3"), disks, 2, SAN_TIMEOUT)
+
+
+# -- DRBD
+
+
+def expect_known_by_peers(rack: Rack) -> None:
+    def await_fit(fits: bool) -> None:
+        eventually(lambda: ("n2" in vms(rack)["vm1"]["fits"]) == fits, f"n2 can take it: {fits}",
+                   PATIENCE, lambda: vms(rack), pause=2)
+
+    await_fit(True)
+    drbd.change_peer(rack, "n2", "n3", "n1")
+    await_fit(False)
+    drbd.change_peer(rack, "n2", "n1", "n3")
+    drbd.await_replicas(rack)
+    await_fit(True)
+
+
+def hang_on_drbd(rack: Rack, disk: Disk) -> None:
+    """Nothing watches DRBD, so the guest waits where it is."""
+    with drbd.suspended(rack):
+        before = disk.tick()
+        time.sleep(TIMEOUT)
+        expect_answers(rack, "n3")
+        expect(disk.tick() == before, "the guest has waited")
+    disk.expect_running(1)
+    found = [one["kind"] for one in ask(rack, "n3", "vm", "list")["vms"][0]["findings"]]
+    expect(found == ["storage-unwatched"], f"its host says why: {found}")
+
+
+@on(service_cluster.begin_without_legs, smoke=True)
+def test_a_vm_on_drbd_fails_over_to_its_own_replica(rack):
+    with powered_off_afterwards(rack):
+        disk = Disk(rack, SHARED_DISK)
+        disk.install()
+        drbd.attach(rack)
+        start_hosts(rack, HOSTS, RECOVER)
+        start_guest(rack, "n3", "vm1", "block", drbd.DEVICE)
+        disk.expect_running(1)
+        expect_known_by_peers(rack)
+        rack.must("n2", "drbdsetup", "primary", "0")
+        hang_on_drbd(rack, disk)
+        rack.power_off("n3")
+        disk.expect_running(2)
+        eventually(lambda: real_guests.runs_on(rack, "vm1") == "n2", "it runs on n2", PATIENCE)

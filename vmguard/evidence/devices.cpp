@@ -11,6 +11,7 @@
 #include <linux/major.h>
 #include <map>
 #include <mutex>
+#include <set>
 #include <sstream>
 #include <sys/stat.h>
 #include <sys/sysmacros.h>
@@ -32,6 +33,17 @@ std::vector<fs::path> entries_of(const fs::path& folder) {
     return entries;
 }
 
+/// The addresses of both ends, in the same order on both. Empty while DRBD seeks no peer.
+std::string drbd_pair(const fs::path& resource) {
+    const std::string name = resource.filename();
+    std::istringstream words(service::output_of({"drbdsetup", "show", name.c_str()}, 30s).text);
+    std::set<std::string> ends;
+    for (std::string word, family, address; words >> word;) {
+        if (word == "address" && words >> family >> address) ends.insert(address);
+    }
+    return fmt::format("{}", fmt::join(ends, ""));
+}
+
 /// DRBD keeps the replicas of a resource alike among its peers. Two nodes that have a member of the
 /// resource in common have the same volume (drbd_debugfs.c).
 DeviceNames drbd_names(const fs::path& sys, unsigned number) {
@@ -45,9 +57,14 @@ DeviceNames drbd_names(const fs::path& sys, unsigned number) {
     if (members.empty() || ::gethostname(self.data(), self.size() - 1) != 0) return {{}, true};
     members.emplace(members.begin(), self.data());
     DeviceNames found;
-    for (const fs::path& member : members)
+    for (const fs::path& member : members) {
+        // DRBD 8, which Linux itself has, calls every peer so.
+        const bool is_nameless = member.filename() == "peer";
+        const std::string name = is_nameless ? drbd_pair(resource) : member.filename().string();
+        if (name.empty()) continue;
         found.names.push_back(fmt::format("drbd:{}/{}@{}", resource.filename().string(),
-                                          volume.filename().string(), member.filename().string()));
+                                          volume.filename().string(), name));
+    }
     return found;
 }
 

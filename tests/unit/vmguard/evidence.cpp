@@ -14,6 +14,7 @@
 #include <doctest/doctest.h>
 
 #include <algorithm>
+#include <cstdlib>
 #include <set>
 #include <sstream>
 #include <sys/sysmacros.h>
@@ -315,6 +316,32 @@ TEST_CASE("evidence: a device without a name may have one by its parts, or by DR
     sys.put(drbd + "resources/web/connections/n2/oldest_requests", "");
     CHECK_FALSE(names(147, 3).is_local);
     CHECK(std::ranges::count(names(147, 3).names, "drbd:web/0@n2") == 1);
+}
+
+TEST_CASE("evidence: a volume of DRBD 8 is known by the addresses of its pair") {
+    const Tree sys;
+    const std::string resource = "kernel/debug/drbd/resources/r0/";
+    sys.put(resource + "volumes/0/oldest_requests", "");
+    sys.put(resource + "connections/peer/oldest_requests", "");
+    sys.link("kernel/debug/drbd/minors/0", resource + "volumes/0");
+    const auto names_beside_own = [&](const std::string& shown) {
+        sys.put("drbdsetup", "#!/bin/sh\necho 'resource r0 {\n" + shown + "}'");
+        fs::permissions(sys.root / "drbdsetup", fs::perms::owner_all);
+        const std::string path = std::getenv("PATH");
+        ::setenv("PATH", sys.root.c_str(), 1);
+        std::vector<std::string> names = device_names(sys.root, makedev(147, 0)).names;
+        ::setenv("PATH", path.c_str(), 1);
+        REQUIRE_FALSE(names.empty());
+        names.erase(names.begin());
+        return names;
+    };
+    const auto pair = [&](const std::string& own, const std::string& remote) {
+        return names_beside_own("_remote_host {\n address\tipv4 " + remote + ":7788;\n}\n" +
+                                "_this_host {\n address\tipv4 " + own + ":7788;\n}\n");
+    };
+    CHECK(pair("192.0.2.2", "192.0.2.3") == pair("192.0.2.3", "192.0.2.2"));
+    CHECK(pair("192.0.2.2", "192.0.2.3") != pair("192.0.2.2", "192.0.2.1"));
+    CHECK(names_beside_own("_this_host {\n}\n").empty());
 }
 
 std::vector<std::string> places_of(const std::string& file, bool is_container) {
