@@ -55,7 +55,8 @@ DeviceNames drbd_names(const fs::path& sys, unsigned number) {
         error ? std::vector<fs::path>() : entries_of(resource / "connections");
     std::array<char, HOST_NAME_MAX + 1> self{};
     if (members.empty() || ::gethostname(self.data(), self.size() - 1) != 0) return {{}, true};
-    members.emplace(members.begin(), self.data());
+    // The agreed evidence is renewed when the first name is new, as after a peer has returned.
+    members.emplace_back(self.data());
     DeviceNames found;
     for (const fs::path& member : members) {
         // DRBD 8, which Linux itself has, calls every peer so.

@@ -332,7 +332,7 @@ TEST_CASE("evidence: a volume of DRBD 8 is known by the addresses of its pair") 
         std::vector<std::string> names = device_names(sys.root, makedev(147, 0)).names;
         ::setenv("PATH", path.c_str(), 1);
         REQUIRE_FALSE(names.empty());
-        names.erase(names.begin());
+        names.pop_back();
         return names;
     };
     const auto pair = [&](const std::string& own, const std::string& remote) {
