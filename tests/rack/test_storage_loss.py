@@ -9,7 +9,9 @@ from __future__ import annotations
 import time
 from contextlib import AbstractContextManager
 
+import daemons
 import drbd
+import founding
 import multipath
 import nfs
 import real_guests
@@ -18,12 +20,14 @@ from check import ask, eventually, expect
 from chores import on_source
 from evidence import explained
 from laboratory import each
-from layout import SHARED_DISK, address
+from layout import SHARED_DISK, address, number
+from machine import Machine
 from packet_filter import unreachable
 from rack import Rack
 from real_guests import PATIENCE
 from service_cluster import Scene, await_running, powered_off_afterwards, start_hosts, vms
 from stage import on
+from state import FOLDER
 from tickers import Disk
 
 HOSTS = ["n2", "n3"]
@@ -144,23 +148,26 @@ def test_a_hard_nfs_mount_hangs(rack):
 # -- multipath
 
 
-def start_on_maps(rack: Rack, maps: list[str]) -> Disks:
-    """vm1 is on the first map. vm2 is on a logical volume of the second."""
-    create = f"vgcreate -s 1M vms {maps[1]}; lvcreate -L 1M -n vm2 vms"
+def start_on_volume(rack: Rack, second_map: str) -> Disk:
+    """vm2 runs on n2, from a logical volume."""
+    create = f"vgcreate -s 1M vms {second_map}; lvcreate -L 1M -n vm2 vms"
     rack.must("n2", "sh", "-ec", create, timeout=PATIENCE)
     rack.must("n3", "vgchange", "-ay", "vms", timeout=PATIENCE)
     first_sector = rack.must("n3", "dmsetup", "table", "vms-vm2").out.split()[-1]
-    disks = {
-        "vm1": Disk(rack, f"{multipath.BACKING}/0"),
-        "vm2": Disk(rack, f"{multipath.BACKING}/1", 512 * int(first_sector)),
-    }
-    for disk in disks.values():
-        disk.install()
-    start_guest(rack, "n2", "vm1", "block", maps[0])
+    disk = Disk(rack, f"{multipath.BACKING}/1", 512 * int(first_sector))
+    disk.install()
     start_guest(rack, "n2", "vm2", "block", "/dev/vms/vm2")
-    for disk in disks.values():
-        disk.expect_running(1)
-    return disks
+    disk.expect_running(1)
+    return disk
+
+
+def start_on_maps(rack: Rack, maps: list[str]) -> Disks:
+    """vm1 is on the first map. vm2 is on a logical volume of the second."""
+    disk = Disk(rack, f"{multipath.BACKING}/0")
+    disk.install()
+    start_guest(rack, "n2", "vm1", "block", maps[0])
+    disk.expect_running(1)
+    return {"vm1": disk, "vm2": start_on_volume(rack, maps[1])}
 
 
 def expect_known_by_wwn(rack: Rack, maps: list[str]) -> None:
@@ -234,6 +241,74 @@ def test_multipath_loses_its_paths(rack):
         await_all_paths(rack)
         await_evidence(hung)
         hang_on_n3(rack, "queued on one host", without_paths(rack, "n3"), disks, 2, SAN_TIMEOUT)
+
+
+# -- SCSI reservations
+
+RESERVATIONS = """
+[[fence.device]]
+name = "disks"
+agent = "fence_mpath"
+proves = "storage"
+timeout = "5m"
+run_by = ["n2", "n3"]
+options = {{devices = "{}", power_timeout = 120}}
+plugs = {{n2 = "2", n3 = "3"}}
+"""
+OWN_KEY = "mkdir -p /etc/multipath/conf.d; cat >/etc/multipath/conf.d/key.conf"
+# Over the note of a second writer, so that each look at the disk checks that it has not landed.
+LATE_WRITE = """
+write="dd of=/dev/vms/vm2 bs=512 seek=2 count=1 iflag=fullblock oflag=direct conv=sync"
+(printf TWIN | $write; echo $? >/share/late-write.log) </dev/null >/dev/null 2>&1 &
+"""
+
+
+def begin_with_reservations(rack: Rack) -> list[str]:
+    """Returns the maps. Only the second has reservations, and nothing else fences the hosts."""
+
+    def with_device(shown: str) -> str:
+        head, first, others = shown.split("\n[[node]]\n", 2)
+        head += RESERVATIONS.format(maps[1].replace("/dev/mapper/3", "/dev/disk/by-id/wwn-0x"))
+        return "\n[[node]]\n".join([head, first, others.replace('"self"', '"disks"')])
+
+    for node in HOSTS:
+        key = f"defaults {{\n reservation_key 0x{number(node)}\n}}\n"
+        rack.must(node, "sh", "-ec", OWN_KEY, text=key)
+    rack.must(multipath.SERVER, "mkdir", "-p", "/var/target/pr")  # where LIO keeps the keys
+    maps = multipath.attach(rack, HOSTS)
+    each(HOSTS, lambda node: multipath.queue_without_paths(rack, node))
+    each(HOSTS, lambda node: rack.must(node, "fence_mpath", "-o", "metadata", timeout=180))
+    founding.found(rack, {}, service_cluster.without_legs, founding.SETUP_TIMING)
+    founding.agree_on(rack, "n2", with_device)
+    return maps
+
+
+def cut_off_n2(rack: Rack, disk: Disk) -> None:
+    result = Machine(FOLDER, "n2").share / "late-write.log"
+    scene = Scene(rack, "reservations")
+    with without_paths(rack, "n2"):
+        scene.begin()
+        rack.must("n2", "sh", "-c", LATE_WRITE)
+        # The paths return before the watchdog of n2 ends its write.
+        eventually(lambda: vms(rack)["vm2"]["owner"] == "n3", "n2 is cut off", PATIENCE,
+                   lambda: vms(rack), pause=1)
+        expect(not result.exists(), "n2 still holds its write")
+    eventually(lambda: result.exists() and result.read_text(), "it has sent it", PATIENCE)
+    expect(result.read_text() == "1\n", "the array has refused it")
+    disk.expect_running(2)
+    await_running(rack, "n3", "vm2")
+    scene.report(f"condemned after {scene.seconds_until('condemned n2'):.0f} s, "
+                 f"the VM is free after {scene.seconds_until('belongs to n3'):.0f} s")
+
+
+@on(daemons.make_bare, smoke=True)
+def test_a_reservation_fences_a_host_whose_maps_hang(rack):
+    with powered_off_afterwards(rack):
+        maps = begin_with_reservations(rack)
+        start_hosts(rack, HOSTS, RECOVER)
+        disk = start_on_volume(rack, maps[1])
+        await_evidence()
+        cut_off_n2(rack, disk)
 
 
 # -- DRBD
