@@ -22,6 +22,7 @@ EXPORTS = "/var/lib/exports"
 # The mount options of each export.
 MOUNTS = {
     "v4": "vers=4.2",
+    "v4.1": "vers=4.1",
     "v4-local": "vers=4.2,local_lock=all",
     "v3": "vers=3",
     "v3-local": "vers=3,local_lock=posix",

@@ -145,6 +145,34 @@ def test_a_hard_nfs_mount_hangs(rack):
         disks["vm2"].expect_running(1)
 
 
+def await_lock_and_start(rack: Rack, disk: Disk) -> None:
+    def is_vetoed() -> bool:
+        vm = vms(rack)["vm1"]
+        return (vm["owner"], vm["state"]) == ("n2", "vetoed")
+
+    eventually(is_vetoed, "n2 waits", PATIENCE, lambda: vms(rack), pause=1)
+    said = explained(rack, "n1", "vm1")
+    expect(not rack.state().is_on("n3") and "NFS" in said, f"for the dead node's lock: {said}")
+    expect(disk.tick() and disk.seen[-1].boot == 1, "the guest has not started")
+    await_running(rack, "n2", "vm1")
+    disk.expect_running(2)
+
+
+@on(service_cluster.begin_without_legs, smoke=True)
+def test_a_vm_on_nfs_waits_for_the_lock_of_its_fenced_host(rack):
+    """The lease outlasts the fencing, also on a busy machine."""
+    with powered_off_afterwards(rack), nfs.served(rack, 120):
+        start_hosts(rack, HOSTS, RECOVER)
+        disk = Disk(rack, f"{nfs.EXPORTS}/v4.1/disk")
+        image = [nfs.mount(rack, node, "v4.1") for node in HOSTS][0]
+        disk.install()
+        start_guest(rack, "n3", "vm1", "file", image)
+        disk.expect_running(1)
+        await_evidence()
+        with without_nfs(rack, "n3"):
+            await_lock_and_start(rack, disk)
+
+
 # -- multipath
 
 
