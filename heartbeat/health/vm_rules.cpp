@@ -138,7 +138,7 @@ Finding finding_of_state(const Replies& replies, const api::BriefVm& vm) {
     return finding;
 }
 
-/// The item of the owner says all there is to say for now.
+/// While the owner is only suspect, its own item stands for its VMs.
 bool has_just_fallen_silent(const Replies& replies, const std::string& owner) {
     const api::Peer* peer = find_peer(replies.status, owner);
     const api::Room* room = find_room(replies.vms, owner);

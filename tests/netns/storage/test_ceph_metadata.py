@@ -53,7 +53,7 @@ def test_a_standby_replaces_the_server_of_a_fenced_node(lab: Lab) -> None:
     now = str(int(time.time()))
     for action in ("off", "mark-dead", "on"):
         fence(lab, "n2", action, username="old", key=old["key"], started_before=now)
-    expect(servers(lab) == before, f"a key without the right fences all the same: {servers(lab)}")
+    expect(servers(lab) == before, f"the agent fails no server without the right: {servers(lab)}")
 
     fence(lab, "n2", "off", key=key)
     expect(set(servers(lab)) == {"n3a"}, f"both servers of n2 are gone: {servers(lab)}")
